@@ -9,17 +9,20 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
 
 /**
- * The money of one key. It lists the free coins itself, so a payment chooses its coins without a search.
+ * The money of one holder in one asset. It lists the free coins itself, so a payment chooses its coins without a search.
  *
  * @param coins the free coins, ascending by value and then by serial number
  * @param escrowed the value of the key's coins in escrow
  * @param newest the newest line of the key's statement
+ * @param frozenBy the issuer, or the account of the service, that has frozen it
  */
-record Account(List<Coin> coins, long escrowed, StatementBook.Position newest) {
-    static final Account EMPTY = new Account(List.of(), 0, StatementBook.Position.START);
+record Account(List<Coin> coins, long escrowed, StatementBook.Position newest, Optional<ClientId> frozenBy) {
+    static final Account EMPTY = new Account(List.of(), 0, StatementBook.Position.START, Optional.empty());
 
     private static final int PACKED_COIN_BYTES_MAX = 30;
     private static final Comparator<Coin> BY_VALUE =
@@ -30,7 +33,7 @@ record Account(List<Coin> coins, long escrowed, StatementBook.Position newest) {
      *
      * @param coins the serial number, hop and value of each coin, as varints
      */
-    record Packed(ByteString coins, long escrowed, StatementBook.Position newest) {
+    record Packed(ByteString coins, long escrowed, StatementBook.Position newest, Optional<ClientId> frozenBy) {
         Account unpack() {
             List<Coin> all = new ArrayList<>(Ledger.COINS_MAX);
             CodedInputStream in = coins.newCodedInput();
@@ -41,7 +44,7 @@ record Account(List<Coin> coins, long escrowed, StatementBook.Position newest) {
             } catch (IOException e) {
                 throw new IllegalStateException("expected three numbers for each coin", e);
             }
-            return new Account(all, escrowed, newest);
+            return new Account(all, escrowed, newest, frozenBy);
         }
     }
 
@@ -57,7 +60,7 @@ record Account(List<Coin> coins, long escrowed, StatementBook.Position newest) {
         } catch (IOException e) {
             throw new IllegalStateException("expected room for each coin", e);
         }
-        return new Packed(ByteString.copyFrom(bytes, 0, out.getTotalBytesWritten()), escrowed, newest);
+        return new Packed(ByteString.copyFrom(bytes, 0, out.getTotalBytesWritten()), escrowed, newest, frozenBy);
     }
 
     long free() {
@@ -92,20 +95,28 @@ record Account(List<Coin> coins, long escrowed, StatementBook.Position newest) {
         List<Coin> all = new ArrayList<>(coins);
         all.addAll(added);
         all.sort(BY_VALUE);
-        return new Account(all, escrowed, newest);
+        return new Account(all, escrowed, newest, frozenBy);
     }
 
     Account without(List<Coin> removed) {
         List<Coin> rest = new ArrayList<>(coins);
         removed.forEach(coin -> checkState(rest.remove(coin), "expected %s among the free coins", coin));
-        return new Account(rest, escrowed, newest);
+        return new Account(rest, escrowed, newest, frozenBy);
     }
 
     Account plusEscrowed(long value) {
-        return new Account(coins, escrowed + value, newest);
+        return new Account(coins, escrowed + value, newest, frozenBy);
     }
 
     Account at(StatementBook.Position line) {
-        return new Account(coins, escrowed, line);
+        return new Account(coins, escrowed, line, frozenBy);
+    }
+
+    Account withFreezeOf(Optional<ClientId> actor) {
+        return new Account(coins, escrowed, newest, actor);
+    }
+
+    LedgerQueries.Balance balance() {
+        return new LedgerQueries.Balance(free(), escrowed, frozenBy.isPresent());
     }
 }

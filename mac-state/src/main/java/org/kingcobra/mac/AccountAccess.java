@@ -1,5 +1,6 @@
 package org.kingcobra.mac;
 
+import com.google.common.collect.Streams;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,54 +19,66 @@ import org.kingcobra.mac.LedgerQueries.EscrowState;
  * <ul>
  *   <li>A client reads the accounts that it {@linkplain Requester#mayView may view}.
  *   <li>A service reads all accounts, and decides itself what it passes on.
- *   <li>A mint that belongs to no party audits all accounts, but without their references and events.
+ *   <li>An issuer audits all accounts of its own asset, but without their references and events.
  * </ul>
  */
-record AccountAccess(Requester reader, ClientId mint) {
-    /** The parties whose readers see an entry that concerns two accounts. A group of one owner has none. */
-    static List<String> partiesOf(ClientId one, ClientId other, Invocation call) {
-        return Stream.concat(call.ownerOf(one).stream(), call.ownerOf(other).stream())
+record AccountAccess(Requester reader, AssetBook assets) {
+    /** Stands for all parties in an index. */
+    private static final String ALL = "";
+
+    /**
+     * The parties under which an index lists an entry that concerns two accounts. A group of one owner has none. Most entries are of the
+     * first asset, so all of those are read from the ledger's own order instead.
+     */
+    static List<String> partiesOf(String asset, ClientId one, ClientId other, Invocation call) {
+        return Streams.concat(
+                        asset.equals(Asset.FIRST) ? Stream.empty() : Stream.of(ALL),
+                        call.ownerOf(one).stream(),
+                        call.ownerOf(other).stream())
                 .distinct()
                 .toList();
     }
 
     /** Chooses the index that holds what the reader may see, so that its cost does not depend on the entries of others. */
-    <T> T select(Supplier<T> all, Function<String, T> ofParty, Function<ClientId, T> ofAccount) {
-        if (isService() || isAuditor()) {
-            return all.get();
+    <T> T select(String asset, Supplier<T> ofLedger, Function<String, T> ofParty, Function<AccountKey, T> ofAccount) {
+        if (isService()
+                || isIssuer(asset)
+                || (reader.viewsParty() && reader.party().isEmpty())) {
+            return asset.equals(Asset.FIRST) ? ofLedger.get() : ofParty.apply(ALL);
         }
-        return reader.viewsParty() ? reader.party().map(ofParty).orElseGet(all) : ofAccount.apply(reader.client());
+        return reader.viewsParty()
+                ? ofParty.apply(reader.party().orElseThrow())
+                : ofAccount.apply(new AccountKey(reader.client(), asset));
     }
 
     private boolean isService() {
         return reader.callerName().isPresent();
     }
 
-    private boolean isAuditor() {
-        return reader.party().isEmpty() && reader.hasRoleOf(mint);
+    private boolean isIssuer(String asset) {
+        return reader.hasRoleOf(assets.require(asset).issuer());
     }
 
-    /** Whether the reader also sees an account's references and events. */
-    boolean allowsInFull(ClientId account) {
-        return isService() || reader.mayView(account);
-    }
-
-    boolean allows(ClientId account) {
-        return allowsInFull(account) || isAuditor();
+    /** Whether the reader sees all accounts of a holder, with their references and events. */
+    boolean allowsInFull(ClientId holder) {
+        return isService() || reader.mayView(holder);
     }
 
     boolean allows(Payment payment) {
-        return allows(payment.from()) || allows(payment.receiver());
+        return allowsInFull(payment.from()) || allowsInFull(payment.receiver()) || isIssuer(payment.asset());
     }
 
     boolean allows(EscrowState escrow) {
-        return allows(escrow.payer()) || allows(escrow.payee());
+        return allowsInFull(escrow.payer()) || allowsInFull(escrow.payee()) || isIssuer(escrow.asset());
     }
 
-    ClientId require(ClientId account) {
-        refuseUnless(
-                allows(account),
-                account.isKeyless() ? LedgerReason.ACCOUNT_HAS_NO_KEY : LedgerReason.ACCOUNT_IS_PRIVATE);
+    /** The account that a query names. */
+    AccountKey require(ClientId holder, Asset.Named<?> query) {
+        return require(new AccountKey(holder, assets.nameOf(query)));
+    }
+
+    AccountKey require(AccountKey account) {
+        refuseUnless(allowsInFull(account.holder()) || isIssuer(account.asset()), account.holder());
         return account;
     }
 
@@ -73,13 +86,15 @@ record AccountAccess(Requester reader, ClientId mint) {
         if (allowsInFull(payment.from()) || allowsInFull(payment.receiver())) {
             return payment;
         }
-        refuseUnless(isAuditor(), LedgerReason.ACCOUNT_IS_PRIVATE);
+        refuseUnless(isIssuer(payment.asset()), reader.client());
         return payment.withoutReference();
     }
 
     Hop show(Hop hop) {
-        refuseUnless(allows(hop.payment()), LedgerReason.ACCOUNT_IS_PRIVATE);
-        return (allows(hop.payment().from()) ? hop : hop.withoutPayerCoins()).withoutReference();
+        Payment payment = hop.payment();
+        refuseUnless(allows(payment), reader.client());
+        boolean seesPayer = allowsInFull(payment.from()) || isIssuer(payment.asset());
+        return (seesPayer ? hop : hop.withoutPayerCoins()).withoutReference();
     }
 
     EscrowState show(EscrowState escrow) {
@@ -91,11 +106,15 @@ record AccountAccess(Requester reader, ClientId mint) {
                         escrow.payee(),
                         escrow.value(),
                         Optional.empty(),
-                        escrow.deadline());
+                        escrow.deadline(),
+                        escrow.asset());
     }
 
-    private static void refuseUnless(boolean isAllowed, LedgerReason reason) {
+    /** @param holder decides which advice the refusal gives */
+    static void refuseUnless(boolean isAllowed, ClientId holder) {
         if (!isAllowed) {
+            LedgerReason reason =
+                    holder.isKeyless() ? LedgerReason.ACCOUNT_HAS_NO_KEY : LedgerReason.ACCOUNT_IS_PRIVATE;
             throw new RefusedException(CoreStatus.NOT_A_READER, reason.with());
         }
     }

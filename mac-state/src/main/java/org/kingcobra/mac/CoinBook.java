@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.service.GroupSetting;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
@@ -39,7 +39,8 @@ import org.kingcobra.mac.Payment.Kind;
  *   <li>An account has at most {@link Ledger#COINS_MAX} free coins, so even a payment of all its money is cheap.
  *   <li>A coin is either listed by its holder's account, or locked in one escrow.
  *   <li>A coin without a holder is reaped at once. Serial numbers ascend, so it never returns.
- *   <li>The minted value equals the sum of the free, escrowed and retired value.
+ *   <li>The minted value of each asset equals the sum of its free, escrowed and retired value.
+ *   <li>The free value of a revoked client never falls. That of a frozen account falls only for the one that has frozen it.
  * </ul>
  *
  * <p>New business needs room in its sender's storage quota, also in a timer ({@link #post}). A settlement needs none ({@link #settle}).
@@ -51,44 +52,59 @@ final class CoinBook {
     private static final int SIGNATURE_BYTES = 64;
 
     /** A living coin, with the newest hop of its trail. */
-    record Holding(ClientId holder, Hop.Source newest, Optional<EscrowId> escrow) {
+    record Holding(AccountKey account, Hop.Source newest, Optional<EscrowId> escrow) {
         Coin coin() {
             return newest.coin();
         }
     }
 
     /** The parts of a {@link Payment} that a request determines. */
-    record Order(Kind kind, ClientId from, ClientId to, String reference) {
+    record Order(Kind kind, AccountKey from, ClientId to, String reference) {
         Payment payment(long number, Instant time, long amount) {
-            return new Payment(number, time, from, to, amount, Optional.of(reference), kind);
+            return new Payment(number, time, from.holder(), to, amount, Optional.of(reference), kind, from.asset());
         }
     }
 
     /** @param secret a hash of the signatures behind all postings, from which salts derive. No query may reveal it */
-    private record Totals(long lastSerial, long minted, long held, long escrowed, long retired, Digest secret) {}
+    private record Issued(long lastSerial, Digest secret) {}
+
+    /** The totals of one asset, or a posting's change of them. */
+    private record Totals(long minted, long held, long escrowed, long retired) {
+        static final Totals ZERO = new Totals(0, 0, 0, 0);
+
+        Totals plus(Totals other) {
+            return new Totals(
+                    minted + other.minted, held + other.held, escrowed + other.escrowed, retired + other.retired);
+        }
+    }
 
     private final HopLog hops;
     private final StatementBook statements;
     private final ServiceMap<Long, Holding> coins;
-    private final ServiceMap<ClientId, Account.Packed> accounts;
-    private final ServiceCell<Totals> totals;
-    private final GroupSetting<Long> cap;
+    private final ServiceMap<AccountKey, Account.Packed> accounts;
+    private final ServiceMap<String, Totals> totals;
+    private final ServiceCell<Issued> issued;
 
-    CoinBook(Definition service, HopLog hops, StatementBook statements, long firstCap) {
+    CoinBook(Definition service, HopLog hops, StatementBook statements) {
         this.hops = hops;
         this.statements = statements;
         coins = service.map("coins", Long.class, Holding.class);
-        accounts = service.map("accounts", ClientId.class, Account.Packed.class);
-        totals = service.cell("totals", Totals.class, new Totals(0, 0, 0, 0, 0, Digest.ZERO));
-        cap = service.groupSetting("supplyCap", Long.toString(firstCap), ChangeSetting.wholeNumber(1, Long.MAX_VALUE));
+        accounts = service.map("accounts", AccountKey.class, Account.Packed.class);
+        totals = service.map("totals", String.class, Totals.class);
+        issued = service.cell("issued", Issued.class, new Issued(0, Digest.ZERO));
     }
 
-    Account account(ClientId key) {
+    Account account(AccountKey key) {
         return accounts.get(key).map(Account.Packed::unpack).orElse(Account.EMPTY);
     }
 
-    boolean hasAccount(ClientId key) {
-        return accounts.contains(key);
+    /** A holder's accounts, ascending by asset. */
+    Stream<AccountKey> accountsAfter(ClientId holder, String asset) {
+        return accounts.withPrefix(holder).after(new AccountKey(holder, asset)).keys();
+    }
+
+    boolean hasAccount(ClientId holder) {
+        return !accounts.withPrefix(holder).isEmpty();
     }
 
     Optional<Holding> find(CoinId id) {
@@ -101,11 +117,11 @@ final class CoinBook {
     }
 
     private boolean wasIssued(CoinId id) {
-        return id.serial() <= totals.get().lastSerial;
+        return id.serial() <= issued.get().lastSerial;
     }
 
     long nextSerial(Invocation call) {
-        return Math.max(totals.get().lastSerial, call.idFloor()) + 1;
+        return Math.max(issued.get().lastSerial, call.idFloor()) + 1;
     }
 
     /** Whether a spend can never succeed, because its coin has left the signed hop. */
@@ -114,28 +130,40 @@ final class CoinBook {
     }
 
     /** Returns the coin that a holder has signed away, or refuses. */
-    Coin spendable(ClientId holder, Spend spend) {
+    Holding spendable(ClientId holder, Spend spend) {
         if (hasMovedOn(spend)) {
             throw refusal(LedgerStatus.HOP_GONE_BY, spend.coin());
         }
-        Coin coin = spendable(holder, spend.coin());
-        if (coin.hop() != spend.hop()) {
+        Holding held = spendable(holder, spend.coin());
+        if (held.coin().hop() != spend.hop()) {
             throw refusal(LedgerStatus.HOP_NOT_REACHED, spend.coin());
         }
-        return coin;
+        return held;
     }
 
-    List<Coin> spendable(ClientId holder, List<CoinId> ids) {
+    List<Coin> spendable(AccountKey account, List<CoinId> ids) {
         requireFewAndDistinct(ids);
-        return ids.stream().map(id -> spendable(holder, id)).toList();
+        return ids.stream()
+                .map(id -> coinIn(account.asset(), spendable(account.holder(), id)))
+                .toList();
     }
 
-    private Coin spendable(ClientId holder, CoinId id) {
+    private Holding spendable(ClientId holder, CoinId id) {
         Holding held = require(id);
-        if (!held.holder.equals(holder)) {
+        if (!held.account.holder().equals(holder)) {
             throw refusal(LedgerStatus.NOT_THE_OWNER, id);
         } else if (held.escrow.isPresent()) {
             throw refusal(LedgerStatus.COIN_IN_ESCROW, id);
+        }
+        return held;
+    }
+
+    /** Returns a coin, or refuses if it belongs to another asset. */
+    static Coin coinIn(String asset, Holding held) {
+        if (!held.account.asset().equals(asset)) {
+            throw new RefusedException(
+                    LedgerStatus.ASSETS_DIFFER,
+                    LedgerReason.OTHER_ASSET.with(held.coin().serial(), asset));
         }
         return held.coin();
     }
@@ -158,40 +186,51 @@ final class CoinBook {
 
     CoinState state(CoinId id) {
         if (wasIssued(id) && !coins.contains(id.serial())) {
-            return new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED);
+            return new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED, Optional.empty());
         }
         Holding held = require(id);
-        CoinCondition condition = held.escrow.isPresent() ? CoinCondition.IN_ESCROW : CoinCondition.FREE;
         return new CoinState(
-                Optional.of(held.holder), held.coin().hop(), held.coin().value(), condition);
+                Optional.of(held.account.holder()),
+                held.coin().hop(),
+                held.coin().value(),
+                held.escrow.isPresent() ? CoinCondition.IN_ESCROW : CoinCondition.FREE,
+                Optional.of(held.account.asset()));
     }
 
-    /** A cap below the existing value takes no coin away. It stops the mint, and applies as coins are retired. */
-    Supply supply() {
-        Totals now = totals.get();
+    /** A cap below the existing value takes no coin away. It stops the issuer, and applies as coins are retired. */
+    Supply supply(Asset asset) {
+        Totals now = totals.getOrDefault(asset.name(), Totals.ZERO);
         return new Supply(
-                Math.max(cap.get(), now.minted - now.retired), now.minted, now.held, now.escrowed, now.retired);
+                Math.max(asset.cap(), now.minted - now.retired), now.minted, now.held, now.escrowed, now.retired);
     }
 
     /** Refuses a direct payment to a key that could not spend it. Escrows and payouts settle debts, so they skip this. */
-    void admitPayee(ClientId payee, Invocation call) {
+    static void admitPayee(ClientId payee, Invocation call) {
         call.require(!call.isRevoked(payee), LedgerStatus.RECEIVER_REVOKED, LedgerReason.PAYEE_NOT_SERVED.with());
         Ledger.requireKnown(payee, call);
-        open(payee);
     }
 
-    /** Checks the receiver of a debt. An existing account was admitted once, so it is never refused. */
+    /** Checks the receiver of a debt. The holder of an account was admitted once, so it is never refused. */
     void requireCreditor(ClientId payee, Invocation call) {
-        if (!call.isKnown(payee) && !accounts.contains(payee)) {
+        if (!call.isKnown(payee) && !hasAccount(payee)) {
             Ledger.requireKnown(payee, call);
         }
     }
 
-    /** Opens a key's account if it has none, within the sender's storage quota. */
-    void open(ClientId key) {
+    /** Opens an account unless it exists, within the sender's storage quota. */
+    void open(AccountKey key) {
         if (!accounts.contains(key)) {
             accounts.put(key, Account.EMPTY.pack());
         }
+    }
+
+    /** No quota refuses the freeze of an existing account, which may be urgent. */
+    void freeze(AccountKey key, Optional<ClientId> actor, Invocation call) {
+        open(key);
+        call.withoutQuota(() -> {
+            accounts.put(key, account(key).withFreezeOf(actor).pack());
+            return Done.DONE;
+        });
     }
 
     /** Runs the moves of one request, and refuses it if they have left its sender beyond its quota. */
@@ -214,39 +253,45 @@ final class CoinBook {
     /** The moves of one request. It merges coins only at its end, so no coin that the request names disappears. */
     final class Posting {
         private final Invocation call;
-        private final Map<ClientId, Account> before = new TreeMap<>();
-        private final Map<ClientId, Account> after = new TreeMap<>();
+        private final Map<AccountKey, Account> before = new TreeMap<>();
+        private final Map<AccountKey, Account> after = new TreeMap<>();
+        private final Map<String, Totals> changes = new TreeMap<>();
         private final Digest secret;
         private long nextSerial;
-        private long minted;
-        private long retired;
+        private Optional<ClientId> taker = Optional.empty();
+        private boolean namesCoins;
 
         private Posting(Invocation call) {
             this.call = call;
-            Totals old = totals.get();
+            Issued old = issued.get();
             nextSerial = Math.max(old.lastSerial, call.idFloor()) + 1;
             ByteString envelope = call.ordered().origin().envelope();
             ByteString signature = envelope.substring(Math.max(0, envelope.size() - SIGNATURE_BYTES));
             secret = Digest.hasher().add(old.secret).add(signature).digest();
         }
 
-        Account account(ClientId key) {
+        Account account(AccountKey key) {
             return after.getOrDefault(key, before.computeIfAbsent(key, CoinBook.this::account));
         }
 
+        /** Lets this posting take money from the accounts that an issuer or a service has frozen. */
+        void passFreezeOf(ClientId actor) {
+            taker = Optional.of(actor);
+        }
+
         Hop mint(Order order, long value, int count) {
-            List<Coin> issued = new ArrayList<>();
-            while (issued.size() < count) {
-                issued.add(issue(value));
+            List<Coin> made = new ArrayList<>();
+            while (made.size() < count) {
+                made.add(issue(value));
             }
-            minted += value * count;
-            return move(order, value * count, List.of(), issued);
+            changes.merge(order.from.asset(), new Totals(value * count, 0, 0, 0), Totals::plus);
+            return move(order, value * count, List.of(), made);
         }
 
         /** Pays an amount out of free coins that are worth at least as much. */
         Hop pay(Order order, long amount, List<Coin> taken) {
             if (order.kind == Kind.RETIRED) {
-                retired += amount;
+                changes.merge(order.from.asset(), new Totals(0, 0, 0, amount), Totals::plus);
                 return move(order, amount, taken, List.of());
             }
             boolean isExact = Coin.valueOf(taken) == amount;
@@ -257,43 +302,43 @@ final class CoinBook {
                     isExact ? taken.stream().map(Coin::moved).toList() : List.of(issue(amount)));
         }
 
-        /** Transfers named coins, with one payment for each receiver, in the order of their first coins. */
+        /** Transfers named coins, with one payment for each receiver and asset, in the order of their first coins. */
         List<Payment> transfer(Kind kind, ClientId payer, List<Spend> spends) {
-            Map<ClientId, List<Coin>> byReceiver = new LinkedHashMap<>();
+            namesCoins = true;
+            Map<Order, List<Coin>> byOrder = new LinkedHashMap<>();
             for (Spend spend : spends) {
-                byReceiver
-                        .computeIfAbsent(spend.receiver(), key -> new ArrayList<>())
-                        .add(spendable(payer, spend));
+                Holding held = spendable(payer, spend);
+                byOrder.computeIfAbsent(new Order(kind, held.account, spend.receiver(), ""), key -> new ArrayList<>())
+                        .add(held.coin());
             }
             List<Payment> payments = new ArrayList<>();
-            byReceiver.forEach(
-                    (to, taken) -> payments.add(pay(new Order(kind, payer, to, ""), Coin.valueOf(taken), taken)
-                            .payment()));
+            byOrder.forEach((order, taken) ->
+                    payments.add(pay(order, Coin.valueOf(taken), taken).payment()));
             return payments;
         }
 
-        /** Exchanges a holder's free coins for a new coin of an amount, which it returns, and the change. */
-        Coin exchange(ClientId holder, long amount, List<Coin> taken) {
+        /** Exchanges an account's free coins for a new coin of an amount, which it returns, and the change. */
+        Coin exchange(AccountKey key, long amount, List<Coin> taken) {
             Coin made = issue(amount);
-            move(new Order(Kind.CHANGED, holder, holder, ""), amount, taken, List.of(made));
+            move(new Order(Kind.CHANGED, key, key.holder(), ""), amount, taken, List.of(made));
             return made;
         }
 
         void lock(Coin coin, EscrowId escrow) {
-            ClientId holder = setEscrow(coin, Optional.of(escrow));
-            after.put(holder, account(holder).without(List.of(coin)).plusEscrowed(coin.value()));
+            AccountKey key = setEscrow(coin, Optional.of(escrow));
+            after.put(key, account(key).without(List.of(coin)).plusEscrowed(coin.value()));
         }
 
         void unlock(Coin coin) {
-            ClientId holder = setEscrow(coin, Optional.empty());
-            after.put(holder, account(holder).with(List.of(coin)).plusEscrowed(-coin.value()));
+            AccountKey key = setEscrow(coin, Optional.empty());
+            after.put(key, account(key).with(List.of(coin)).plusEscrowed(-coin.value()));
         }
 
-        private ClientId setEscrow(Coin coin, Optional<EscrowId> escrow) {
+        private AccountKey setEscrow(Coin coin, Optional<EscrowId> escrow) {
             Holding held = require(coin.id());
             checkState(held.escrow.isPresent() != escrow.isPresent(), "%s is locked or unlocked twice", coin);
-            coins.put(coin.serial(), new Holding(held.holder, held.newest, escrow));
-            return held.holder;
+            coins.put(coin.serial(), new Holding(held.account, held.newest, escrow));
+            return held.account;
         }
 
         private Coin issue(long value) {
@@ -314,86 +359,117 @@ final class CoinBook {
             Digest salt = Digest.hasher().add(payment.number()).add(secret).digest();
             Hop hop = new Hop(payment, call.ordered().sequence(), sources, paid, change, salt, Optional.empty());
             Digest digest = hop.digest();
-            paid.forEach(coin -> give(order.to, new Hop.Source(coin, payment.number(), digest)));
+            AccountKey payee = new AccountKey(order.to, order.from.asset());
+            paid.forEach(coin -> give(payee, new Hop.Source(coin, payment.number(), digest)));
             change.ifPresent(coin -> give(order.from, new Hop.Source(coin, payment.number(), digest)));
-            hops.append(hop, call);
+            // The ledger may choose a promised coin. That accuses the payer only if it has kept less than that coin was
+            // worth.
+            hops.append(
+                    hop,
+                    order.kind != Kind.SENT || namesCoins
+                            ? 0
+                            : account(order.from).free(),
+                    call);
             payment.accounts().forEach(key -> addLine(key, payment));
             return hop;
         }
 
-        private void addLine(ClientId key, Payment payment) {
+        private void addLine(AccountKey key, Payment payment) {
             Account account = statements.addLine(key, account(key), payment);
             after.put(key, account);
             long line = account.newest().line();
             call.publish(
-                    Posted.subject(key),
-                    payment.effectOn(key) < 0
+                    Posted.subject(key.holder(), key.asset()),
+                    payment.effectOn(key.holder()) < 0
                             ? new Sent(payment, line, account.total())
                             : new Received(payment, line, account.total()));
         }
 
-        private void give(ClientId holder, Hop.Source newest) {
-            coins.put(newest.coin().serial(), new Holding(holder, newest, Optional.empty()));
-            after.put(holder, account(holder).with(List.of(newest.coin())));
+        private void give(AccountKey key, Hop.Source newest) {
+            coins.put(newest.coin().serial(), new Holding(key, newest, Optional.empty()));
+            after.put(key, account(key).with(List.of(newest.coin())));
         }
 
         private void finish() {
-            Totals old = totals.get();
-            long held = 0;
-            long escrowed = 0;
-            for (ClientId key : List.copyOf(after.keySet())) {
-                Account earlier = before.getOrDefault(key, Account.EMPTY);
+            for (AccountKey key : List.copyOf(after.keySet())) {
                 mergeSmallCoins(key);
+                Account earlier = before.getOrDefault(key, Account.EMPTY);
                 Account later = account(key);
+                long freed = later.free() - earlier.free();
+                if (freed < 0) {
+                    requireUnblocked(key, later);
+                }
                 accounts.put(key, later.pack());
-                held += later.free() - earlier.free();
-                escrowed += later.escrowed() - earlier.escrowed();
+                changes.merge(
+                        key.asset(), new Totals(0, freed, later.escrowed() - earlier.escrowed(), 0), Totals::plus);
             }
-            checkState(minted == held + escrowed + retired, "a request has created or lost money");
-            totals.set(new Totals(
-                    nextSerial - 1,
-                    old.minted + minted,
-                    old.held + held,
-                    old.escrowed + escrowed,
-                    old.retired + retired,
-                    secret));
+            changes.forEach((asset, change) -> {
+                checkState(
+                        change.minted == change.held + change.escrowed + change.retired,
+                        "a request has created or lost money");
+                if (!change.equals(Totals.ZERO)) {
+                    totals.update(asset, Totals.ZERO, change::plus);
+                }
+            });
+            issued.set(new Issued(nextSerial - 1, secret));
         }
 
-        private void mergeSmallCoins(ClientId holder) {
-            List<Coin> free = account(holder).coins();
+        /** Every debit passes here, so no kind of request escapes a revocation or a freeze. */
+        private void requireUnblocked(AccountKey key, Account account) {
+            if (call.isRevoked(key.holder())) {
+                throw new RefusedException(LedgerStatus.PAYER_REVOKED, LedgerReason.PAYER_NOT_SERVED.with());
+            } else if (account.frozenBy().isPresent() && !account.frozenBy().equals(taker)) {
+                throw new RefusedException(LedgerStatus.ACCOUNT_FROZEN, LedgerReason.FROZEN.with(key.asset()));
+            }
+        }
+
+        private void mergeSmallCoins(AccountKey key) {
+            List<Coin> free = account(key).coins();
             if (free.size() > Ledger.COINS_MAX) {
                 List<Coin> smallest = free.subList(0, free.size() - COINS_AFTER_MERGE + 1);
-                exchange(holder, Coin.valueOf(smallest), smallest);
+                exchange(key, Coin.valueOf(smallest), smallest);
             }
         }
     }
 
-    /** Recomputes all accounts and totals from the coins, and reports each difference. */
-    void audit(Consumer<String> findings) {
-        Map<ClientId, Account> recounted = new TreeMap<>();
+    /**
+     * Recomputes all accounts and totals from the coins, and reports each difference.
+     *
+     * @param inEscrows the value that the open escrows hold, by asset
+     */
+    void audit(Map<String, Long> inEscrows, Consumer<String> findings) {
+        Map<AccountKey, Account> recounted = new TreeMap<>();
         coins.values().forEach(held -> {
-            Account account = recounted.getOrDefault(held.holder, Account.EMPTY);
+            Account account = recounted.getOrDefault(held.account, Account.EMPTY);
             recounted.put(
-                    held.holder,
+                    held.account,
                     held.escrow.isPresent()
                             ? account.plusEscrowed(held.coin().value())
                             : account.with(List.of(held.coin())));
             hops.find(held.newest.payment())
                     .filter(hop -> !hop.digest().equals(held.newest.digest())
-                            || !hop.receiverOf(held.coin().id()).equals(Optional.of(held.holder)))
+                            || !hop.payment().asset().equals(held.account.asset())
+                            || !hop.receiverOf(held.coin().id()).equals(Optional.of(held.account.holder())))
                     .ifPresent(hop -> findings.accept(held + " does not follow from " + hop));
         });
         accounts.keys().forEach(key -> recounted.putIfAbsent(key, Account.EMPTY));
+        Map<String, Totals> sums = new TreeMap<>();
+        totals.keys().forEach(asset -> sums.put(asset, Totals.ZERO));
         recounted.forEach((key, expected) -> {
             Account stored = account(key);
-            if (!stored.equals(expected.at(stored.newest())) || stored.coins().size() > Ledger.COINS_MAX) {
+            if (!stored.equals(expected.at(stored.newest()).withFreezeOf(stored.frozenBy()))
+                    || stored.coins().size() > Ledger.COINS_MAX) {
                 findings.accept(key + " has " + stored + ", and its coins make up " + expected);
             }
+            sums.merge(key.asset(), new Totals(0, expected.free(), expected.escrowed(), 0), Totals::plus);
         });
-        long free = recounted.values().stream().mapToLong(Account::free).sum();
-        long escrowed = recounted.values().stream().mapToLong(Account::escrowed).sum();
-        if (free != supply().held() || escrowed != supply().escrowed() || !supply().isConserved()) {
-            findings.accept("coins of " + free + " are free and " + escrowed + " in escrow, against " + supply());
-        }
+        sums.forEach((asset, sum) -> {
+            Totals stored = totals.getOrDefault(asset, Totals.ZERO);
+            long locked = inEscrows.getOrDefault(asset, 0L);
+            if (!stored.equals(new Totals(sum.held + locked + stored.retired, sum.held, sum.escrowed, stored.retired))
+                    || locked != sum.escrowed) {
+                findings.accept(asset + " has coins of " + sum + " and escrows of " + locked + ", against " + stored);
+            }
+        });
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.RefusedException;
@@ -28,6 +28,7 @@ import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.EscrowsOfAccount;
 import org.kingcobra.mac.LedgerQueries.Side;
 import org.kingcobra.mac.Payment.Kind;
+import org.kingcobra.mac.PaymentCommands.Debit;
 
 /**
  * Opens, releases and refunds escrows.
@@ -39,8 +40,6 @@ import org.kingcobra.mac.Payment.Kind;
  * <p>A service's escrow has no deadline, because a refund by the ledger would overrule a service that is only late. The
  * authority refunds the escrows of a broken service. A client's own escrow is refunded at its deadline. No listener
  * runs in a refund, so none can keep the money locked.
- *
- * <p>A client's escrow for itself reserves the coin for a {@link PaymentSlip}. Only a slip or the deadline ends it.
  */
 final class EscrowBook {
     /** This many of the costliest refunds fit the work limit. */
@@ -57,19 +56,20 @@ final class EscrowBook {
             Optional<Coin> coin,
             String reference,
             Optional<Deadline> deadline,
+            String asset,
             List<String> parties) {
         long value() {
             return coin.map(Coin::value).orElse(0L);
         }
 
         CoinBook.Order orderTo(ClientId receiver) {
-            return new CoinBook.Order(Kind.PAID, payer, receiver, reference);
+            return new CoinBook.Order(Kind.PAID, new AccountKey(payer, asset), receiver, reference);
         }
     }
 
-    private record ByAccount(ClientId account, Side side, int issuer, long number) {
-        ByAccount(ClientId account, Side side, EscrowId id) {
-            this(account, side, id.issuer(), id.number());
+    private record ByAccount(ClientId account, String asset, Side side, int issuer, long number) {
+        ByAccount(ClientId account, String asset, Side side, EscrowId id) {
+            this(account, asset, side, id.issuer(), id.number());
         }
 
         EscrowId id() {
@@ -77,9 +77,9 @@ final class EscrowBook {
         }
     }
 
-    private record ByParty(String party, int issuer, long number) {
-        ByParty(String party, EscrowId id) {
-            this(party, id.issuer(), id.number());
+    private record ByParty(String asset, String party, int issuer, long number) {
+        ByParty(String asset, String party, EscrowId id) {
+            this(asset, party, id.issuer(), id.number());
         }
     }
 
@@ -108,64 +108,80 @@ final class EscrowBook {
         service.timer(RefundRange.class, this::refundStep);
     }
 
-    /** The coin is always new, so a slip for a reservation that a recovery has lost can accuse nobody. */
-    OpenedEscrow open(OpenEscrow open, Invocation call) {
-        ClientId payer = call.client();
+    OpenedEscrow open(Debit debit, OpenEscrow open, Invocation call) {
+        AccountKey payer = debit.account();
         EscrowId id = nextId(Ledger.TAG, call);
-        Coin coin = coins.settle(call, posting -> {
-            Coin made = posting.exchange(
-                    payer, open.amount(), posting.account(payer).covering(open.amount(), /* showsBalance= */ true));
-            posting.lock(made, id);
-            return made;
-        });
+        Coin coin = lock(
+                id, debit, open.amount(), coins.account(payer).covering(open.amount(), /* showsBalance= */ true), call);
         Instant end = Instant.EPOCH.plus(open.deadlineMicros(), ChronoUnit.MICROS);
         call.require(end.isAfter(hops.now(call)), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         configuration.requireTimeout(Duration.between(hops.now(call), end));
-        Ledger.requireKnown(open.payee(), call);
-        coins.open(open.payee());
         Deadline deadline = new Deadline(end, call.at(end, new RefundRange(id, id)));
-        List<String> parties = AccountAccess.partiesOf(payer, open.payee(), call);
-        add(id, new Escrow(payer, open.payee(), Optional.of(coin), "", Optional.of(deadline), parties), call);
+        List<String> parties = AccountAccess.partiesOf(payer.asset(), payer.holder(), open.payee(), call);
+        add(
+                id,
+                new Escrow(
+                        payer.holder(),
+                        open.payee(),
+                        Optional.of(coin),
+                        "",
+                        Optional.of(deadline),
+                        payer.asset(),
+                        parties),
+                call);
         return new OpenedEscrow(id, coin);
     }
 
-    Money.Held hold(ClientId payer, Money.Hold hold, Invocation call) {
+    Money.Held hold(Debit debit, Money.Hold hold, Invocation call) {
+        AccountKey payer = debit.account();
         return hold(
-                payer,
+                debit,
                 hold,
-                hold.amount() == 0 ? List.of() : coins.account(payer).covering(hold.amount(), call.mayView(payer)),
+                hold.amount() == 0
+                        ? List.of()
+                        : coins.account(payer).covering(hold.amount(), call.mayView(payer.holder())),
                 call);
     }
 
-    Money.Held hold(Money.HoldCoins hold, Invocation call) {
-        List<Coin> taken = coins.spendable(call.client(), hold.coins());
-        return hold(call.client(), new Money.Hold(hold.payee(), Coin.valueOf(taken)), taken, call);
+    Money.Held hold(Debit debit, Money.HoldCoins hold, Invocation call) {
+        List<Coin> taken = coins.spendable(debit.account(), hold.coins());
+        return hold(debit, new Money.Hold(hold.payee(), Coin.valueOf(taken)), taken, call);
     }
 
-    private Money.Held hold(ClientId payer, Money.Hold hold, List<Coin> taken, Invocation call) {
+    private Money.Held hold(Debit debit, Money.Hold hold, List<Coin> taken, Invocation call) {
+        AccountKey payer = debit.account();
         EscrowId id = nextId(call.caller().orElseThrow(), call);
-        Optional<Coin> coin = taken.stream()
-                .findFirst()
-                .map(first -> coins.settle(call, posting -> {
-                    Coin exact = first.value() == hold.amount() ? first : posting.exchange(payer, hold.amount(), taken);
-                    posting.lock(exact, id);
-                    return exact;
-                }));
-        if (coin.isPresent()) {
-            Ledger.requireKnown(hold.payee(), call);
-            coins.open(hold.payee());
-        }
-        List<String> parties = AccountAccess.partiesOf(payer, hold.payee(), call);
-        add(id, new Escrow(payer, hold.payee(), coin, hold.reference(), Optional.empty(), parties), call);
+        Optional<Coin> coin =
+                taken.isEmpty() ? Optional.empty() : Optional.of(lock(id, debit, hold.amount(), taken, call));
+        List<String> parties = AccountAccess.partiesOf(payer.asset(), payer.holder(), hold.payee(), call);
+        add(
+                id,
+                new Escrow(
+                        payer.holder(), hold.payee(), coin, hold.reference(), Optional.empty(), payer.asset(), parties),
+                call);
         return new Money.Held(id, hold.amount());
+    }
+
+    private Coin lock(EscrowId id, Debit debit, long amount, List<Coin> taken, Invocation call) {
+        return coins.settle(call, posting -> {
+            debit.taker().ifPresent(posting::passFreezeOf);
+            Coin exact =
+                    taken.get(0).value() == amount ? taken.get(0) : posting.exchange(debit.account(), amount, taken);
+            posting.lock(exact, id);
+            return exact;
+        });
     }
 
     /** The check of the quota also covers the posting that has locked the coin. */
     private void add(EscrowId id, Escrow escrow, Invocation call) {
+        if (escrow.coin.isPresent()) {
+            Ledger.requireKnown(escrow.payee, call);
+            coins.open(new AccountKey(escrow.payee, escrow.asset));
+        }
         escrows.put(id, escrow);
-        byAccount.put(new ByAccount(escrow.payer, Side.PAYER, id), Done.DONE);
-        byAccount.put(new ByAccount(escrow.payee, Side.PAYEE, id), Done.DONE);
-        escrow.parties.forEach(party -> byParty.put(new ByParty(party, id), Done.DONE));
+        byAccount.put(new ByAccount(escrow.payer, escrow.asset, Side.PAYER, id), Done.DONE);
+        byAccount.put(new ByAccount(escrow.payee, escrow.asset, Side.PAYEE, id), Done.DONE);
+        escrow.parties.forEach(party -> byParty.put(new ByParty(escrow.asset, party, id), Done.DONE));
         call.requireQuota(0);
     }
 
@@ -180,9 +196,9 @@ final class EscrowBook {
         EscrowId id = release.escrow();
         Escrow escrow = escrows.require(id, LedgerStatus.ESCROW_UNKNOWN);
         if (!isIssuer(id, call)) {
-            requireClient(id, escrow, escrow.payer, LedgerStatus.NOT_THE_PAYER, call);
+            requireClient(id, escrow.payer, LedgerStatus.NOT_THE_PAYER, call);
             call.require(!hasExpired(escrow, call), LedgerStatus.DEADLINE_PASSED);
-            call.broadcast(new EscrowReleased(id, escrow.payer, escrow.payee, escrow.value()));
+            call.broadcast(new EscrowReleased(id, escrow.payer, escrow.payee, escrow.value(), escrow.asset));
         }
         // In an open group, the stored payee may have become the new key of a party since.
         ClientId payee = call.clientOf(ClientKey.of(escrow.payee));
@@ -222,6 +238,7 @@ final class EscrowBook {
                             hop.change(),
                             escrow.reference,
                             escrow.deadline,
+                            escrow.asset,
                             escrow.parties));
             return hop.payment();
         });
@@ -236,7 +253,7 @@ final class EscrowBook {
         Escrow escrow = escrows.require(id, LedgerStatus.ESCROW_UNKNOWN);
         boolean isReclaimed = escrow.payer.equals(call.client()) && hasExpired(escrow, call);
         if (!isIssuer(id, call) && !isReclaimed) {
-            requireClient(id, escrow, escrow.payee, LedgerStatus.NOT_THE_PAYEE, call);
+            requireClient(id, escrow.payee, LedgerStatus.NOT_THE_PAYEE, call);
         }
         return coins.settle(call, posting -> close(id, posting, call)).value();
     }
@@ -265,17 +282,19 @@ final class EscrowBook {
 
     List<EscrowState> page(EscrowsOf query, AccountAccess access) {
         int issuer = query.serviceTag();
+        String asset = query.assetName();
         EscrowId after = new EscrowId(issuer, query.after());
         return page(access.select(
+                asset,
                 () -> escrows.withPrefix(issuer).after(after).keys(),
-                party -> byParty.withPrefix(party, issuer)
-                        .after(new ByParty(party, after))
+                party -> byParty.withPrefix(asset, party, issuer)
+                        .after(new ByParty(asset, party, after))
                         .keys()
                         .map(key -> new EscrowId(issuer, key.number)),
                 account -> Stream.of(Side.values())
                         .flatMap(side -> byAccount
-                                .withPrefix(account, side, issuer)
-                                .after(new ByAccount(account, side, after))
+                                .withPrefix(account.holder(), asset, side, issuer)
+                                .after(new ByAccount(account.holder(), asset, side, after))
                                 .keys()
                                 .limit(LedgerQueries.PAGE_PAYMENTS))
                         .map(ByAccount::id)
@@ -284,9 +303,9 @@ final class EscrowBook {
     }
 
     List<EscrowState> page(EscrowsOfAccount query) {
-        MapRange<ByAccount, Done> all = byAccount.withPrefix(query.account(), query.side());
+        MapRange<ByAccount, Done> all = byAccount.withPrefix(query.account(), query.assetName(), query.side());
         return page(query.after()
-                .map(id -> all.after(new ByAccount(query.account(), query.side(), id)))
+                .map(id -> all.after(new ByAccount(query.account(), query.assetName(), query.side(), id)))
                 .orElse(all)
                 .keys()
                 .map(ByAccount::id));
@@ -306,7 +325,8 @@ final class EscrowBook {
                         escrow.payee,
                         escrow.value(),
                         Optional.of(escrow.reference),
-                        escrow.deadline.map(Deadline::end)));
+                        escrow.deadline.map(Deadline::end),
+                        escrow.asset));
     }
 
     Optional<Hop.Source> coinOf(EscrowId id) {
@@ -319,19 +339,11 @@ final class EscrowBook {
         return escrows.contains(id);
     }
 
-    /** The escrow by which a payer has reserved a coin for a slip. */
-    Optional<EscrowId> reservationOf(ClientId payer, CoinId coin) {
-        return coins.find(coin)
-                .filter(held -> held.holder().equals(payer))
-                .flatMap(CoinBook.Holding::escrow)
-                .filter(id -> isReservation(id, escrows.get(id).orElseThrow()));
-    }
-
-    Escrow close(EscrowId id, Posting posting, Invocation call) {
+    private Escrow close(EscrowId id, Posting posting, Invocation call) {
         Escrow escrow = escrows.remove(id).orElseThrow();
-        byAccount.remove(new ByAccount(escrow.payer, Side.PAYER, id));
-        byAccount.remove(new ByAccount(escrow.payee, Side.PAYEE, id));
-        escrow.parties.forEach(party -> byParty.remove(new ByParty(party, id)));
+        byAccount.remove(new ByAccount(escrow.payer, escrow.asset, Side.PAYER, id));
+        byAccount.remove(new ByAccount(escrow.payee, escrow.asset, Side.PAYEE, id));
+        escrow.parties.forEach(party -> byParty.remove(new ByParty(escrow.asset, party, id)));
         escrow.deadline.map(Deadline::timer).ifPresent(call::cancel);
         escrow.coin.ifPresent(posting::unlock);
         return escrow;
@@ -351,26 +363,19 @@ final class EscrowBook {
         return escrow.deadline.filter(due -> !due.end.isAfter(hops.now(call))).isPresent();
     }
 
-    private static void requireClient(
-            EscrowId id, Escrow escrow, ClientId entitled, LedgerStatus otherwise, Invocation call) {
+    private static void requireClient(EscrowId id, ClientId entitled, LedgerStatus otherwise, Invocation call) {
         call.require(id.issuer() == Ledger.TAG, LedgerStatus.HELD_BY_A_SERVICE);
         call.require(call.clientOf(ClientKey.of(entitled)).equals(call.client()), otherwise);
-        call.require(!isReservation(id, escrow), LedgerStatus.RESERVED_FOR_SLIPS);
-    }
-
-    private static boolean isReservation(EscrowId id, Escrow escrow) {
-        return id.issuer() == Ledger.TAG && escrow.payer.equals(escrow.payee);
     }
 
     private static boolean isIssuer(EscrowId id, Invocation call) {
         return call.caller().equals(OptionalInt.of(id.issuer()));
     }
 
-    /** Reports locked money that no escrow would return, and escrows without their money. */
-    void audit(Consumer<String> findings) {
-        long value = escrows.values().mapToLong(Escrow::value).sum();
-        if (value != coins.supply().escrowed()) {
-            findings.accept("the escrows hold " + value + ", against " + coins.supply());
-        }
+    /** The value that the open escrows hold, by asset. */
+    Map<String, Long> lockedValues() {
+        Map<String, Long> locked = new TreeMap<>();
+        escrows.values().forEach(escrow -> locked.merge(escrow.asset, escrow.value(), Long::sum));
+        return locked;
     }
 }

@@ -65,6 +65,7 @@ public record Hop(
                 .add(payment.to().key())
                 .add(payment.amount())
                 .addSized(ByteString.copyFromUtf8(payment.kind().name()))
+                .addSized(ByteString.copyFromUtf8(payment.asset()))
                 .add(sequence)
                 .add(payerCoins);
         paid.forEach(coin -> add(hasher, coin));

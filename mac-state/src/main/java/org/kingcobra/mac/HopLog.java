@@ -1,7 +1,6 @@
 package org.kingcobra.mac;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -35,10 +34,21 @@ final class HopLog {
     /** The group slows down a long chain of overdue timers, so a backlog waits for the next clock reading after this many runs. */
     private static final int RUNS_IN_A_ROW = 1_000;
 
-    /** @param parties those under which {@link #byParty} lists the hop */
-    private record Stored(Hop hop, List<String> parties) {}
+    /**
+     * @param parties those under which {@link #byParty} lists the hop
+     * @param keptValue only a coin of a higher value counts as signed away
+     */
+    private record Stored(Hop hop, List<String> parties, long keptValue) {
+        List<CoinAt> signedCoins() {
+            return hop.sources().stream()
+                    .map(Hop.Source::coin)
+                    .filter(coin -> hop.payment().kind() == Kind.SENT && coin.value() > keptValue)
+                    .map(coin -> new CoinAt(coin.serial(), coin.hop()))
+                    .toList();
+        }
+    }
 
-    private record ByParty(String party, long payment) {}
+    private record ByParty(String asset, String party, long payment) {}
 
     private record CoinAt(long serial, long hop) {}
 
@@ -82,12 +92,13 @@ final class HopLog {
         return Comparators.max(newest.get().time, call.agreedTime());
     }
 
-    void append(Hop hop, Invocation call) {
+    void append(Hop hop, long keptValue, Invocation call) {
         Payment payment = hop.payment();
-        Stored stored = new Stored(hop, AccountAccess.partiesOf(payment.from(), payment.receiver(), call));
+        Stored stored = new Stored(
+                hop, AccountAccess.partiesOf(payment.asset(), payment.from(), payment.receiver(), call), keptValue);
         hops.put(payment.number(), stored);
-        stored.parties.forEach(party -> byParty.put(new ByParty(party, payment.number()), Done.DONE));
-        signedCoins(hop).forEach(coin -> signedAway.put(coin, payment.number()));
+        stored.parties.forEach(party -> byParty.put(new ByParty(payment.asset(), party, payment.number()), Done.DONE));
+        stored.signedCoins().forEach(coin -> signedAway.put(coin, payment.number()));
         newest.set(new Newest(payment.number(), payment.time()));
         if (hops.size() == 1) {
             scheduleRemoval(call);
@@ -128,18 +139,9 @@ final class HopLog {
     private void remove(Stored stored) {
         Payment payment = stored.hop.payment();
         hops.remove(payment.number());
-        stored.parties.forEach(party -> byParty.remove(new ByParty(party, payment.number())));
-        signedCoins(stored.hop).forEach(signedAway::remove);
+        stored.parties.forEach(party -> byParty.remove(new ByParty(payment.asset(), party, payment.number())));
+        stored.signedCoins().forEach(signedAway::remove);
         onRemoval.accept(payment);
-    }
-
-    private static List<CoinAt> signedCoins(Hop hop) {
-        return hop.payment().kind() == Kind.SENT
-                ? Lists.transform(
-                        hop.sources(),
-                        source ->
-                                new CoinAt(source.coin().serial(), source.coin().hop()))
-                : List.of();
     }
 
     Optional<Hop> find(long number) {
@@ -160,9 +162,9 @@ final class HopLog {
         return hops.after(number).keys();
     }
 
-    Stream<Long> numbersAfter(String party, long number) {
-        return byParty.withPrefix(party)
-                .after(new ByParty(party, number))
+    Stream<Long> numbersAfter(String asset, String party, long number) {
+        return byParty.withPrefix(asset, party)
+                .after(new ByParty(asset, party, number))
                 .keys()
                 .map(ByParty::payment);
     }
@@ -172,9 +174,9 @@ final class HopLog {
         return hops.before(number).reversed().keys();
     }
 
-    Stream<Long> numbersBefore(String party, long number) {
-        return byParty.withPrefix(party)
-                .before(new ByParty(party, number))
+    Stream<Long> numbersBefore(String asset, String party, long number) {
+        return byParty.withPrefix(asset, party)
+                .before(new ByParty(asset, party, number))
                 .reversed()
                 .keys()
                 .map(ByParty::payment);

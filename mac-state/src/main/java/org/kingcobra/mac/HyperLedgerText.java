@@ -153,7 +153,7 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
     }
 
     /**
-     * One entry for each coin of a transaction. Its commodity is the first for which the payer receives a receipt, or
+     * One entry for each coin of the first asset in a transaction. Its commodity is another asset that the payer receives, or
      * else {@code payment}. The text cannot express quantities, signatures or barter.
      *
      * @param mint of the ledger, for the coins' UUIDs
@@ -162,11 +162,15 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
     public static List<Entry> entriesOf(JointTransaction transaction, ClientId mint, Function<ClientId, String> names) {
         List<Entry> entries = new ArrayList<>();
         for (JointTransaction.Part part : transaction.parts()) {
-            String commodity = transaction.goodsFor(part.signer()).stream()
-                    .map(Goods::commodity)
+            String commodity = transaction.valuesFor(part.signer()).keySet().stream()
+                    .filter(asset -> !asset.equals(Asset.FIRST))
+                    .map(asset -> asset.replace(':', '/'))
                     .findFirst()
                     .orElse("payment");
             for (JointTransaction.CoinPayment payment : part.payments()) {
+                if (!payment.asset().equals(Asset.FIRST)) {
+                    continue;
+                }
                 CoinText coin = new CoinText(payment.spend().coin().uuid(mint), payment.denomination());
                 entries.add(new Entry(
                         commodity,

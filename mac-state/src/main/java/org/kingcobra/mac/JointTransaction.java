@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,7 +26,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * An atomic multi-signature transaction, such as an exchange of coins for goods, with the signatures collected so far.
+ * An atomic multi-signature transaction, such as an exchange of one asset for another, with the signatures collected so far.
  *
  * <p>The ledger executes either all parts or none, and at most once. The value is immutable, and the signers pass it to
  * each other as {@link #encode bytes}. Use {@link MacTransaction} to propose and sign it, and {@link MacClient#commit}
@@ -40,9 +41,6 @@ public final class JointTransaction {
     /** The most coins in all parts together. */
     public static final int COINS_MAX = Ledger.COINS_MAX;
 
-    /** The most receipts that all parts together issue or hand over. */
-    public static final int RECEIPTS_MAX = 64;
-
     public static final int REFERENCE_BYTES_MAX = 128;
 
     private record Terms(Digest ledger, List<Part> parts) {}
@@ -51,86 +49,51 @@ public final class JointTransaction {
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra joint transaction 1");
 
-    /** A coin and its value, which the ledger checks: the receiver can rely on it. */
-    public record CoinPayment(Spend spend, long denomination) {
+    /** A coin with its value and asset, which the ledger checks: the receiver can rely on them. */
+    public record CoinPayment(Spend spend, long denomination, String asset) {
         /**
          * Checks the values.
          *
-         * @throws IllegalArgumentException if the denomination is below 1
+         * @throws IllegalArgumentException if the denomination is below 1, or the asset's name is malformed
          */
         public CoinPayment {
             checkArgument(denomination >= 1, "expected a denomination of at least 1, got %s", denomination);
+            Asset.checkName(asset);
+        }
+
+        /** A coin of the first asset. */
+        public CoinPayment(Spend spend, long denomination) {
+            this(spend, denomination, Asset.FIRST);
         }
     }
 
     /**
-     * A goods receipt for a receiver. The ledger checks that an existing receipt is for these goods.
-     *
-     * @param receipt the id of an existing receipt; empty if the signer issues a new one
-     * @param hop of the existing receipt; 0 for a new one
-     */
-    public record Delivery(Goods goods, ClientId receiver, Optional<Digest> receipt, long hop) {
-        /**
-         * Checks the values.
-         *
-         * @throws IllegalArgumentException if the hop is negative, or is not 0 for a new receipt
-         */
-        public Delivery {
-            checkArgument(receipt.isPresent() ? hop >= 0 : hop == 0, "expected the receipt's hop, got %s", hop);
-        }
-    }
-
-    /**
-     * The coins and receipts that one party gives.
+     * The coins that one party gives.
      *
      * @param signer the party's id as a client
      * @param key the key that signs for it. The ledger checks that, so a replacement of the key aborts the transaction
      * @param reference the signer's own name for the trade, such as an order number; at most 128 bytes of UTF-8
-     * @param deadlineMicros agreed time at which the signer's consent ends; new receipts must not expire before it
+     * @param deadlineMicros agreed time at which the signer's consent ends
      */
     public record Part(
-            ClientId signer,
-            ClientKey key,
-            String reference,
-            long deadlineMicros,
-            List<CoinPayment> payments,
-            List<Delivery> deliveries) {
+            ClientId signer, ClientKey key, String reference, long deadlineMicros, List<CoinPayment> payments) {
         /** The part of a client that still has its first key. */
-        public Part(
-                ClientId signer,
-                String reference,
-                long deadlineMicros,
-                List<CoinPayment> payments,
-                List<Delivery> deliveries) {
-            this(signer, ClientKey.of(signer), reference, deadlineMicros, payments, deliveries);
+        public Part(ClientId signer, String reference, long deadlineMicros, List<CoinPayment> payments) {
+            this(signer, ClientKey.of(signer), reference, deadlineMicros, payments);
         }
 
         /**
          * Checks the values.
          *
-         * @throws IllegalArgumentException if the reference is too long, the deadline is below 1, or a new receipt has
-         *     another issuer or expires before the deadline
+         * @throws IllegalArgumentException if the reference is too long, or the deadline is below 1
          */
         public Part {
             payments = List.copyOf(payments);
-            deliveries = List.copyOf(deliveries);
             checkArgument(
                     Utf8.encodedLength(reference) <= REFERENCE_BYTES_MAX,
                     "expected a reference of at most %s bytes",
                     REFERENCE_BYTES_MAX);
             checkArgument(deadlineMicros >= 1, "expected a deadline in agreed time, got %s", deadlineMicros);
-            for (Delivery delivery : deliveries) {
-                if (delivery.receipt.isEmpty()) {
-                    Goods goods = delivery.goods;
-                    checkArgument(goods.issuer().equals(signer), "expected %s as the issuer of %s", signer, goods);
-                    // Otherwise the buyer could pay for a receipt that has expired.
-                    checkArgument(
-                            goods.expiryMicros() >= deadlineMicros,
-                            "expected an expiry no earlier than the deadline %s, got %s",
-                            deadlineMicros,
-                            goods);
-                }
-            }
         }
     }
 
@@ -140,7 +103,7 @@ public final class JointTransaction {
         COMMITTED,
         /** Not executed so far. Anybody with all signatures may still commit it. */
         PENDING,
-        /** Not executed, and it never will be: its deadline has passed, a signer's key was replaced, or a coin or receipt has moved on. */
+        /** Not executed, and it never will be: its deadline has passed, a signer's key was replaced, or a coin has moved on. */
         ABORTED,
         /** Its deadline passed over 30 days ago, and the ledger has forgotten it. Statements show its payments. */
         NOT_KNOWN
@@ -170,17 +133,8 @@ public final class JointTransaction {
                 "expected one part for each signer, in the order of their keys");
         List<CoinId> coins =
                 payments().stream().map(payment -> payment.spend.coin()).toList();
-        List<Digest> receipts = deliveries().stream()
-                .flatMap(delivery -> delivery.receipt.stream())
-                .toList();
-        checkArgument(
-                coins.size() <= COINS_MAX && deliveries().size() <= RECEIPTS_MAX,
-                "expected at most %s coins and %s receipts",
-                COINS_MAX,
-                RECEIPTS_MAX);
-        checkArgument(
-                new TreeSet<>(coins).size() == coins.size() && new TreeSet<>(receipts).size() == receipts.size(),
-                "expected each coin and each receipt once");
+        checkArgument(coins.size() <= COINS_MAX, "expected at most %s coins", COINS_MAX);
+        checkArgument(new TreeSet<>(coins).size() == coins.size(), "expected each coin once");
         ByteString terms = RecordCodec.of(Terms.class).encode(new Terms(ledger, parts));
         id = Digest.hasher().addSized(DOMAIN).add(terms).digest();
     }
@@ -188,7 +142,7 @@ public final class JointTransaction {
     /**
      * An unsigned transaction for the ledger of a group. The order of the parts does not matter.
      *
-     * @throws IllegalArgumentException if a signer, coin or receipt occurs twice, or a limit is exceeded
+     * @throws IllegalArgumentException if a signer or a coin occurs twice, or a limit is exceeded
      */
     public static JointTransaction of(Digest group, List<Part> parts) {
         return unsigned(ledgerId(group, Ledger.NAME), parts.stream());
@@ -287,30 +241,15 @@ public final class JointTransaction {
         return parts.stream().flatMap(part -> part.payments.stream()).toList();
     }
 
-    List<Delivery> deliveries() {
-        return parts.stream().flatMap(part -> part.deliveries.stream()).toList();
-    }
-
-    /** The value of the coins that a party receives from the others. */
-    public long valueFor(ClientId party) {
-        return others(party)
+    /** The value of the coins that a party receives from the others, by asset. */
+    public SortedMap<String, Long> valuesFor(ClientId party) {
+        SortedMap<String, Long> values = new TreeMap<>();
+        parts.stream()
+                .filter(part -> !part.signer.equals(party))
                 .flatMap(part -> part.payments.stream())
                 .filter(payment -> payment.spend.receiver().equals(party))
-                .mapToLong(CoinPayment::denomination)
-                .reduce(0, LongMath::saturatedAdd);
-    }
-
-    /** The goods whose receipts a party receives from the others. */
-    public List<Goods> goodsFor(ClientId party) {
-        return others(party)
-                .flatMap(part -> part.deliveries.stream())
-                .filter(delivery -> delivery.receiver.equals(party))
-                .map(Delivery::goods)
-                .toList();
-    }
-
-    private Stream<Part> others(ClientId party) {
-        return parts.stream().filter(part -> !part.signer.equals(party));
+                .forEach(payment -> values.merge(payment.asset, payment.denomination, LongMath::saturatedAdd));
+        return values;
     }
 
     /** The bytes that signers pass to each other. */

@@ -15,7 +15,7 @@ import org.kingcobra.bft.service.Services;
  * Adds the ledger to a group. The ledger records the coins, their holders and their history, and each coin always has
  * exactly one holder or is retired.
  *
- * <p>The mint issues coins with {@link LedgerCommands.MintAmount}. Clients and services move them with {@link Money},
+ * <p>An issuer creates coins of its {@link Asset} with {@link LedgerCommands.MintAmount}. Clients and services move them with {@link Money},
  * and read balances with {@link LedgerQueries.BalancesOf}.
  *
  * <p>This class is stateless and thread-safe.

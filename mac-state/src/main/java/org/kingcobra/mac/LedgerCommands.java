@@ -1,7 +1,10 @@
 package org.kingcobra.mac;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
@@ -18,7 +21,76 @@ public final class LedgerCommands {
     private LedgerCommands() {}
 
     /**
-     * Issues 1 to {@value Ledger#COINS_MAX} coins of any positive value. Only the mint may. If the receiver then has
+     * Defines an asset. That is up to the {@linkplain LedgerConfiguration#mint ledger's administrator}, which in a deployed group means a
+     * vote. A party's own key needs no vote for a name that begins with the party's name and a colon.
+     *
+     * @param name as in {@link Asset}
+     * @param issuer the client or service account that mints, freezes and reads the asset
+     * @param decimals the decimal places for display; empty for 0
+     * @param cap the most value that may exist at a time; empty for no limit
+     */
+    public record DefineAsset(String name, ClientId issuer, Optional<Integer> decimals, Optional<Long> cap)
+            implements Command<Done> {
+        /**
+         * Checks the values.
+         *
+         * @param name the asset's name
+         * @param issuer its issuer
+         * @param decimals its decimal places
+         * @param cap its supply cap
+         * @throws IllegalArgumentException if {@link Asset} rejects them
+         */
+        public DefineAsset {
+            var unused = new Asset(name, issuer, decimals.orElse(0), cap.orElse(1L));
+        }
+
+        /**
+         * Defines an asset without decimals or a cap.
+         *
+         * @param name the asset's name
+         * @param issuer its issuer
+         */
+        public DefineAsset(String name, ClientId issuer) {
+            this(name, issuer, Optional.empty(), Optional.empty());
+        }
+
+        /**
+         * Defines an asset with all its values.
+         *
+         * @param asset the new asset
+         */
+        public DefineAsset(Asset asset) {
+            this(asset.name(), asset.issuer(), Optional.of(asset.decimals()), Optional.of(asset.cap()));
+        }
+
+        Asset toAsset() {
+            return new Asset(name, issuer, decimals.orElse(0), cap.orElse(Long.MAX_VALUE));
+        }
+    }
+
+    /**
+     * Replaces an asset's issuer or cap. Those who may {@linkplain DefineAsset define} its name may send this. Grants and freezes stay.
+     *
+     * @param name the asset's name
+     * @param issuer empty to keep the issuer
+     * @param cap empty to keep the cap. That of the first asset is the group setting {@code supplyCap}
+     */
+    public record ChangeAsset(String name, Optional<ClientId> issuer, Optional<Long> cap) implements Command<Done> {
+        /**
+         * Checks the cap.
+         *
+         * @param name the asset's name
+         * @param issuer its new issuer
+         * @param cap its new cap
+         * @throws IllegalArgumentException if the cap is below 1
+         */
+        public ChangeAsset {
+            checkArgument(cap.orElse(1L) >= 1, "expected a supply cap of at least 1");
+        }
+    }
+
+    /**
+     * Issues 1 to {@value Ledger#COINS_MAX} coins of any positive value. Only the asset's issuer may. If the receiver then has
      * more coins than that, the ledger merges its smallest.
      *
      * @param denomination the value of each
@@ -26,9 +98,16 @@ public final class LedgerCommands {
      * @param receiver their first holder
      * @param firstSerial 0, or the serial number that must come next
      * @param nonces 8 bytes for each coin, if the ledger demands a {@link ProofOfWork}
+     * @param asset the asset; empty for the first
      */
-    public record Mint(long denomination, int count, ClientId receiver, long firstSerial, ByteString nonces)
-            implements Command<Minted> {
+    public record Mint(
+            long denomination,
+            int count,
+            ClientId receiver,
+            long firstSerial,
+            ByteString nonces,
+            Optional<String> asset)
+            implements Command<Minted>, Asset.Named<Mint> {
         /**
          * Issues coins without proof of work.
          *
@@ -51,16 +130,51 @@ public final class LedgerCommands {
         public Mint(long denomination, int count, ClientId receiver) {
             this(denomination, count, receiver, 0);
         }
+
+        /**
+         * Concerns the first asset.
+         *
+         * @param denomination the value of each
+         * @param count the number of coins
+         * @param receiver their first holder
+         * @param firstSerial 0
+         * @param nonces 8 bytes for each coin, if the ledger demands a {@link ProofOfWork}
+         */
+        public Mint(long denomination, int count, ClientId receiver, long firstSerial, ByteString nonces) {
+            this(denomination, count, receiver, firstSerial, nonces, Optional.empty());
+        }
+
+        @Override
+        public Mint in(String name) {
+            return new Mint(denomination, count, receiver, firstSerial, nonces, Optional.of(name));
+        }
     }
 
     /**
-     * Issues an amount as one coin. Only the mint may. A ledger that
-     * demands a {@link ProofOfWork} takes only {@link Mint}.
+     * Issues an amount as one coin. Only the asset's issuer may. If the first asset
+     * demands a {@link ProofOfWork}, it takes only {@link Mint}.
      *
      * @param amount the value to issue
      * @param receiver its first holder
+     * @param asset the asset; empty for the first
      */
-    public record MintAmount(long amount, ClientId receiver) implements Command<Minted> {}
+    public record MintAmount(long amount, ClientId receiver, Optional<String> asset)
+            implements Command<Minted>, Asset.Named<MintAmount> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param amount the value to issue
+         * @param receiver its first holder
+         */
+        public MintAmount(long amount, ClientId receiver) {
+            this(amount, receiver, Optional.empty());
+        }
+
+        @Override
+        public MintAmount in(String name) {
+            return new MintAmount(amount, receiver, Optional.of(name));
+        }
+    }
 
     /**
      * New coins with consecutive serial numbers.
@@ -71,7 +185,7 @@ public final class LedgerCommands {
     public record Minted(CoinId first, int count) {}
 
     /**
-     * Transfers named coins, all or none, and answers with one payment for each receiver. To retry it after a crash,
+     * Transfers named coins, all or none, and answers with one payment for each receiver and asset. To retry it after a crash,
      * store the command and send it under a request id.
      *
      * @param spends 1 to {@value Ledger#COINS_MAX} of the client's coins, each with its receiver. A party may instead
@@ -81,15 +195,32 @@ public final class LedgerCommands {
     public record Transfer(List<Spend> spends) implements Command<List<Payment>> {}
 
     /**
-     * Locks an amount of the client's money until the client releases it, the payee refunds it, or it expires. If the
-     * payee is the payer, the money is reserved for a {@link PaymentSlip}.
+     * Locks an amount of the client's money until the client releases it, the payee refunds it, or it expires.
      *
      * @param payee the key that receives the money if the escrow is released
      * @param amount the value to lock
      * @param deadlineMicros the agreed time of the automatic refund, in microseconds since the epoch
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record OpenEscrow(ClientId payee, long amount, long deadlineMicros) implements Command<OpenedEscrow> {}
+    public record OpenEscrow(ClientId payee, long amount, long deadlineMicros, Optional<String> asset)
+            implements Command<OpenedEscrow>, Asset.Named<OpenEscrow> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param payee the key that receives the money if the escrow is released
+         * @param amount the value to lock
+         * @param deadlineMicros the agreed time of the automatic refund, in microseconds since the epoch
+         */
+        public OpenEscrow(ClientId payee, long amount, long deadlineMicros) {
+            this(payee, amount, deadlineMicros, Optional.empty());
+        }
+
+        @Override
+        public OpenEscrow in(String name) {
+            return new OpenEscrow(payee, amount, deadlineMicros, Optional.of(name));
+        }
+    }
 
     /**
      * A client's new escrow.
@@ -101,7 +232,7 @@ public final class LedgerCommands {
     public record OpenedEscrow(EscrowId escrow, Coin coin) {}
 
     /**
-     * Returns the money in a broken service's escrows to their payers. Only the mint may, which in a deployed group is
+     * Returns the money in a broken service's escrows to their payers, in all assets. Only the ledger's administrator may, which in a deployed group is
      * the authority. {@link LedgerQueries.EscrowsOf} lists the escrows.
      *
      * <p>The command covers the escrows of the range that are open when it executes, and is refused if there is none. It
@@ -115,9 +246,24 @@ public final class LedgerCommands {
     public record RefundEscrows(int serviceTag, long first, long last) implements Command<Done> {}
 
     /**
+     * Exchanges the client's largest coins for a new coin of an amount, and the change. Smaller coins, which slips or joint transactions
+     * may name, stay as they are.
+     *
+     * @param amount the new coin's value
+     * @param asset the asset; empty for the first
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record MakeCoin(long amount, Optional<String> asset) implements Command<Coin>, Asset.Named<MakeCoin> {
+        @Override
+        public MakeCoin in(String name) {
+            return new MakeCoin(amount, Optional.of(name));
+        }
+    }
+
+    /**
      * Takes coins out of circulation permanently, all or none. They are reaped in the same command.
      *
-     * @param coins 1 to {@value Ledger#COINS_MAX} of the client's coins
+     * @param coins 1 to {@value Ledger#COINS_MAX} of the client's coins, all of one asset
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record Retire(List<CoinId> coins) implements Command<Payment> {}
@@ -127,9 +273,24 @@ public final class LedgerCommands {
      * spend is answered with evidence, and not refused.
      *
      * @param slip the payer's signed promise
+     * @param asset the asset that the receiver expects; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record Redeem(PaymentSlip slip) implements Command<Redeemed> {}
+    public record Redeem(PaymentSlip slip, Optional<String> asset) implements Command<Redeemed>, Asset.Named<Redeem> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param slip the payer's signed promise
+         */
+        public Redeem(PaymentSlip slip) {
+            this(slip, Optional.empty());
+        }
+
+        @Override
+        public Redeem in(String name) {
+            return new Redeem(slip, Optional.of(name));
+        }
+    }
 
     /**
      * Executes an encoded {@link JointTransaction}. Any client may send it, and pays for its work.

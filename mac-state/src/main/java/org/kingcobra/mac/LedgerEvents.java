@@ -11,12 +11,18 @@ public final class LedgerEvents {
 
     /**
      * A new line of an account's statement. Each line has exactly one event, so a payment between two accounts has two. The ledger
-     * retains these events, and only the account's holder and its party may read them.
+     * retains these events, and only the account's holder and its party may read them. A service's listener, and a follower
+     * of all subjects, get those of every asset, and must check {@link Payment#asset}.
      */
     public sealed interface Posted {
-        /** The subject of an account's events, which is its id in hexadecimal. */
+        /** The subject of an account's events in the first asset, which is its id in hexadecimal. */
         static String subject(ClientId account) {
             return account.toHex();
+        }
+
+        /** The subject of an account's events in any asset. For a further asset, a colon and its name follow the id. */
+        static String subject(ClientId account, String asset) {
+            return asset.equals(Asset.FIRST) ? subject(account) : subject(account) + ":" + asset;
         }
 
         /** The account whose statement has this line. */
@@ -24,7 +30,7 @@ public final class LedgerEvents {
 
         Payment payment();
 
-        /** Counts the account's lines from 1, so a reader can tell whether it has missed one. */
+        /** Counts the account's lines in this asset from 1, so a reader can tell whether it has missed one. */
         long line();
 
         /** The value of the account's coins after the payment, including those in escrow. */
@@ -48,9 +54,11 @@ public final class LedgerEvents {
     }
 
     static Optional<ClientId> accountOf(String subject) {
-        return subject.length() == 2 * ClientId.BYTES
-                        && BaseEncoding.base16().lowerCase().canDecode(subject)
-                ? Optional.of(new ClientId(ByteString.fromHex(subject)))
+        int colon = subject.indexOf(':');
+        String id = colon < 0 ? subject : subject.substring(0, colon);
+        return id.length() == 2 * ClientId.BYTES
+                        && BaseEncoding.base16().lowerCase().canDecode(id)
+                ? Optional.of(new ClientId(ByteString.fromHex(id)))
                 : Optional.empty();
     }
 
@@ -58,5 +66,5 @@ public final class LedgerEvents {
     public record DoubleSpendAttempted(DoubleSpend evidence) {}
 
     /** Coins in escrow went to the payee, by the payer's own command. */
-    public record EscrowReleased(EscrowId id, ClientId payer, ClientId payee, long value) {}
+    public record EscrowReleased(EscrowId id, ClientId payer, ClientId payee, long value, String asset) {}
 }

@@ -9,12 +9,11 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
-import org.kingcobra.bft.model.Digest;
 
 /**
  * The ledger's queries and their answers. Each is a linearizable read. All are immutable and thread-safe.
  *
- * <p>An account is visible to its holder, its party, services, and a mint that belongs to no party. A query that names another
+ * <p>An account is visible to its holder, its party, services, and the issuer of its asset. A query that names another
  * account, or its coin or payment, is refused as {@code NOT_A_READER}. A list without an account has only the entries
  * that the reader may see, and its cost does not depend on the others.
  */
@@ -37,16 +36,33 @@ public final class LedgerQueries {
      * Answers with one balance for each participant.
      *
      * @param participants at most {@value LedgerQueries#ASKED_MAX} keys
+     * @param asset the asset; empty for the first
      */
-    public record BalancesOf(List<ClientId> participants) implements Query<List<Balance>> {
+    public record BalancesOf(List<ClientId> participants, Optional<String> asset)
+            implements Query<List<Balance>>, Asset.Named<BalancesOf> {
         /**
          * Checks the number of participants.
          *
          * @param participants the participants to look up
+         * @param asset the asset; empty for the first
          * @throws IllegalArgumentException if there are too many
          */
         public BalancesOf {
             checkAsked(participants);
+        }
+
+        /**
+         * Concerns the first asset.
+         *
+         * @param participants at most {@value LedgerQueries#ASKED_MAX} keys
+         */
+        public BalancesOf(List<ClientId> participants) {
+            this(participants, Optional.empty());
+        }
+
+        @Override
+        public BalancesOf in(String name) {
+            return new BalancesOf(participants, Optional.of(name));
         }
     }
 
@@ -55,8 +71,52 @@ public final class LedgerQueries {
      *
      * @param value the value of its coins, without those in escrow
      * @param escrowed the value of its coins in escrow
+     * @param isFrozen whether a {@link Money.Freeze} keeps the holder from spending it
      */
-    public record Balance(long value, long escrowed) {}
+    public record Balance(long value, long escrowed, boolean isFrozen) {
+        /**
+         * The balance of an account that is not frozen.
+         *
+         * @param value the value of its free coins
+         * @param escrowed the value of its coins in escrow
+         */
+        public Balance(long value, long escrowed) {
+            this(value, escrowed, false);
+        }
+    }
+
+    /**
+     * Asks for the next {@value #PAGE_PAYMENTS} accounts of a holder, ascending by asset. A shorter page is the last. An issuer may not ask.
+     *
+     * @param holder the holder's id
+     * @param after empty, or the last asset of the previous page
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record AssetsOf(ClientId holder, Optional<String> after) implements Query<List<AssetBalance>> {}
+
+    /**
+     * One account of a holder.
+     *
+     * @param asset the account's asset
+     * @param balance its balance, which may be 0
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record AssetBalance(Asset asset, Balance balance) {}
+
+    /**
+     * Asks for an asset's issuer, decimals and cap.
+     *
+     * @param name the asset's name
+     */
+    public record LookUpAsset(String name) implements Query<Asset> {}
+
+    /**
+     * Asks for the next {@value #PAGE_PAYMENTS} assets, ascending by name. A shorter page is the last.
+     *
+     * @param after empty, or the last name of the previous page
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record ListAssets(Optional<String> after) implements Query<List<Asset>> {}
 
     /**
      * Asks for an account's balance, including its money in escrow, after all payments before a time. The answer is
@@ -65,9 +125,26 @@ public final class LedgerQueries {
      *
      * @param account the account's key
      * @param time the exclusive end, such as midnight on 1 February for the closing balance of January
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record BalanceAt(ClientId account, Instant time) implements Query<Long> {}
+    public record BalanceAt(ClientId account, Instant time, Optional<String> asset)
+            implements Query<Long>, Asset.Named<BalanceAt> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param account the account's key
+         * @param time the exclusive end, such as midnight on 1 February for the closing balance of January
+         */
+        public BalanceAt(ClientId account, Instant time) {
+            this(account, time, Optional.empty());
+        }
+
+        @Override
+        public BalanceAt in(String name) {
+            return new BalanceAt(account, time, Optional.of(name));
+        }
+    }
 
     /**
      * Asks for the next {@value #PAGE_PAYMENTS} lines of an account's statement, oldest first.
@@ -77,10 +154,12 @@ public final class LedgerQueries {
      * @param from the time of the earliest payment to include; empty for all times
      * @param until the exclusive end of a closed period, whose statement never changes; empty for all lines so far. Both times are
      *     treated as in {@link BalanceAt}, except that a start beyond the retention only sets {@link Statement#hasGap}
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record StatementOf(ClientId account, long after, Optional<Instant> from, Optional<Instant> until)
-            implements Query<Statement> {
+    public record StatementOf(
+            ClientId account, long after, Optional<Instant> from, Optional<Instant> until, Optional<String> asset)
+            implements Query<Statement>, Asset.Named<StatementOf> {
         /**
          * Asks for lines of the period that is still open.
          *
@@ -110,6 +189,23 @@ public final class LedgerQueries {
          */
         public StatementOf(ClientId account, Instant from) {
             this(account, 0, Optional.of(from));
+        }
+
+        /**
+         * Concerns the first asset.
+         *
+         * @param account the account's key
+         * @param after 0
+         * @param from the time of the earliest payment to include
+         * @param until the exclusive end of a closed period, whose statement never changes
+         */
+        public StatementOf(ClientId account, long after, Optional<Instant> from, Optional<Instant> until) {
+            this(account, after, from, until, Optional.empty());
+        }
+
+        @Override
+        public StatementOf in(String name) {
+            return new StatementOf(account, after, from, until, Optional.of(name));
         }
     }
 
@@ -148,9 +244,26 @@ public final class LedgerQueries {
      * @param account the account's key; empty for all accounts that the reader may see. If those are a party's or the group's, the
      *     list includes the payments that only split or merge coins
      * @param before 0 for the newest, or {@link PaymentPage#next}
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record RecentPayments(Optional<ClientId> account, long before) implements Query<PaymentPage> {}
+    public record RecentPayments(Optional<ClientId> account, long before, Optional<String> asset)
+            implements Query<PaymentPage>, Asset.Named<RecentPayments> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param account the account's key
+         * @param before 0 for the newest
+         */
+        public RecentPayments(Optional<ClientId> account, long before) {
+            this(account, before, Optional.empty());
+        }
+
+        @Override
+        public RecentPayments in(String name) {
+            return new RecentPayments(account, before, Optional.of(name));
+        }
+    }
 
     /**
      * A page of payments.
@@ -180,32 +293,67 @@ public final class LedgerQueries {
     }
 
     /**
-     * A coin as it is now. A reaped coin has no holder, and its hop and denomination are 0.
+     * A coin as it is now. A reaped coin has neither holder nor asset, and its hop and denomination are 0.
      *
      * @param holder the holder's key
      * @param hop the number of the coin's moves
      * @param denomination the coin's value
      * @param condition the coin's state
+     * @param asset the coin's asset
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record CoinState(Optional<ClientId> holder, long hop, long denomination, CoinCondition condition) {}
+    public record CoinState(
+            Optional<ClientId> holder, long hop, long denomination, CoinCondition condition, Optional<String> asset) {}
 
     /**
      * Asks for all free coins of a client, ascending by value. There are at most {@value Ledger#COINS_MAX}.
      *
      * @param holder the holder's id
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record HoldingsOf(ClientId holder) implements Query<List<Coin>> {}
+    public record HoldingsOf(ClientId holder, Optional<String> asset)
+            implements Query<List<Coin>>, Asset.Named<HoldingsOf> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param holder the holder's id
+         */
+        public HoldingsOf(ClientId holder) {
+            this(holder, Optional.empty());
+        }
+
+        @Override
+        public HoldingsOf in(String name) {
+            return new HoldingsOf(holder, Optional.of(name));
+        }
+    }
 
     /**
      * Asks for the next {@value #PAGE_PAYMENTS} open escrows of a service, oldest first.
      *
      * @param serviceTag the numeric id (tag) of the service, or the ledger's tag for the clients' own escrows
      * @param after 0, or {@link EscrowPage#next}
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record EscrowsOf(int serviceTag, long after) implements Query<EscrowPage> {}
+    public record EscrowsOf(int serviceTag, long after, Optional<String> asset)
+            implements Query<EscrowPage>, Asset.Named<EscrowsOf> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param serviceTag the numeric id
+         * @param after 0
+         */
+        public EscrowsOf(int serviceTag, long after) {
+            this(serviceTag, after, Optional.empty());
+        }
+
+        @Override
+        public EscrowsOf in(String name) {
+            return new EscrowsOf(serviceTag, after, Optional.of(name));
+        }
+    }
 
     /**
      * A page of escrows.
@@ -225,6 +373,7 @@ public final class LedgerQueries {
      * @param value the amount that is still locked
      * @param reference as in the {@link Payment} that a release makes
      * @param deadline when the ledger refunds a client's own escrow; empty if a service holds it
+     * @param asset the asset of the locked money
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record EscrowState(
@@ -233,7 +382,8 @@ public final class LedgerQueries {
             ClientId payee,
             long value,
             Optional<String> reference,
-            Optional<Instant> deadline) {}
+            Optional<Instant> deadline,
+            String asset) {}
 
     /**
      * Asks for the next {@value #PAGE_PAYMENTS} open escrows of an account, of all services and ascending by id. A shorter page is the last.
@@ -241,10 +391,11 @@ public final class LedgerQueries {
      * @param account the account's key
      * @param side the two sides are separate, so that escrows which others open for an account do not hide what holds its own money
      * @param after empty, or the last id of the previous page
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record EscrowsOfAccount(ClientId account, Side side, Optional<EscrowId> after)
-            implements Query<List<EscrowState>> {
+    public record EscrowsOfAccount(ClientId account, Side side, Optional<EscrowId> after, Optional<String> asset)
+            implements Query<List<EscrowState>>, Asset.Named<EscrowsOfAccount> {
         /**
          * Asks for the first page of the escrows that hold an account's money.
          *
@@ -252,6 +403,22 @@ public final class LedgerQueries {
          */
         public EscrowsOfAccount(ClientId payer) {
             this(payer, Side.PAYER, Optional.empty());
+        }
+
+        /**
+         * Concerns the first asset.
+         *
+         * @param account the account's key
+         * @param side the two sides are separate, so that escrows which others open for an account do not hide what holds its own money
+         * @param after empty
+         */
+        public EscrowsOfAccount(ClientId account, Side side, Optional<EscrowId> after) {
+            this(account, side, after, Optional.empty());
+        }
+
+        @Override
+        public EscrowsOfAccount in(String name) {
+            return new EscrowsOfAccount(account, side, after, Optional.of(name));
         }
     }
 
@@ -264,8 +431,22 @@ public final class LedgerQueries {
         PAYEE
     }
 
-    /** Asks for the totals of the {@link Supply}. */
-    public record TotalSupply() implements Query<Supply> {}
+    /**
+     * Asks for the totals of the {@link Supply}.
+     *
+     * @param asset the asset; empty for the first
+     */
+    public record TotalSupply(Optional<String> asset) implements Query<Supply>, Asset.Named<TotalSupply> {
+        /** Concerns the first asset. */
+        public TotalSupply() {
+            this(Optional.empty());
+        }
+
+        @Override
+        public TotalSupply in(String name) {
+            return new TotalSupply(Optional.of(name));
+        }
+    }
 
     /**
      * Asks for a page of a coin's trail.
@@ -278,49 +459,52 @@ public final class LedgerQueries {
     public record TrailOf(CoinId coin, long fromPayment) implements Query<Trail> {}
 
     /**
-     * Asks for a page of a holder's goods receipts, ascending by id. {@link Digest#ZERO} precedes all ids.
-     *
-     * @param holder the holder's id
-     * @param after the last id of the previous page
-     */
-    @API(status = API.Status.EXPERIMENTAL)
-    public record ReceiptsOf(ClientId holder, Digest after) implements Query<ReceiptPage> {}
-
-    /**
-     * Goods receipts, and whether their holder has further ones.
-     *
-     * @param receipts the receipts of this page
-     * @param hasMore whether another page follows
-     */
-    @API(status = API.Status.EXPERIMENTAL)
-    public record ReceiptPage(List<GoodsReceipt> receipts, boolean hasMore) {}
-
-    /**
-     * Asks for what a key had received before it became a party's new key. That can happen only in a group that serves every key.
+     * Asks for the coins that a key had received before it became a party's new key. That can happen only in a group that serves every key.
      *
      * @param key a current or former key of the reader's party
-     * @param after the last receipt's id of the previous page, or {@link Digest#ZERO}
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record HeldByKey(ClientKey key, Digest after) implements Query<KeyHoldings> {}
+    public record HeldByKey(ClientKey key, Optional<String> asset)
+            implements Query<List<Coin>>, Asset.Named<HeldByKey> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param key a current or former key of the reader's party
+         */
+        public HeldByKey(ClientKey key) {
+            this(key, Optional.empty());
+        }
 
-    /**
-     * What the ledger holds under one key.
-     *
-     * @param coins all its free coins, ascending by value
-     * @param receipts one page of its goods receipts
-     */
-    @API(status = API.Status.EXPERIMENTAL)
-    public record KeyHoldings(List<Coin> coins, ReceiptPage receipts) {}
+        @Override
+        public HeldByKey in(String name) {
+            return new HeldByKey(key, Optional.of(name));
+        }
+    }
 
     /**
      * Asks for the next {@value #PAGE_PAYMENTS} hops that the ledger keeps, oldest first and without their references.
      * They are those of {@link RecentPayments} without an account.
      *
      * @param payment 0, {@link HopPage#next}, or the number of the last payment that the reader has
+     * @param asset the asset; empty for the first
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record HopsAfter(long payment) implements Query<HopPage> {}
+    public record HopsAfter(long payment, Optional<String> asset) implements Query<HopPage>, Asset.Named<HopsAfter> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param payment 0, {@link HopPage#next}
+         */
+        public HopsAfter(long payment) {
+            this(payment, Optional.empty());
+        }
+
+        @Override
+        public HopsAfter in(String name) {
+            return new HopsAfter(payment, Optional.of(name));
+        }
+    }
 
     /**
      * A page of hops.

@@ -12,7 +12,6 @@ enum LedgerReason implements Reason {
 
     // The subject of a status
     COIN("coin {0}"),
-    RECEIPT("receipt {0}"),
 
     // Payments and escrows
     BALANCE_TOO_LOW("the command requires {0}, but the free coins are worth {1}"),
@@ -25,22 +24,35 @@ enum LedgerReason implements Reason {
     PAYEE_NOT_LISTED(
             "{0} is neither a permitted client nor the account of a mounted service: check the payee's id, or have it permitted with 'kingcobra govern permit'"),
     PAYEE_IS_A_LATER_KEY("this is a later key of a client: pay to that client's id, {0}"),
-    KEY_IS_A_PAYEE("the new key has an account or a goods receipt, which would be lost: generate another key"),
+    KEY_IS_A_PAYEE("the new key has an account, which would be lost: generate another key"),
     ACCOUNT_IS_PRIVATE(
             "an account is visible only to its holder and the holder's party: ask with the holder's key, or with a viewer's key of that party"),
     ACCOUNT_HAS_NO_KEY(
             "this account has no key, so only services can read it: use a query of the service that owns it, or read the group's history"),
-    GRANT_MISSING("the service with tag {0} needs a Money.Grant to take another key's money"),
+    GRANT_MISSING(
+            "the service with tag {0} needs a Money.Grant from the issuer of {1} to take or freeze another key's money"),
+    // Assets and freezes
+    NO_SUCH_ASSET("check the asset's name with ListAssets, or have it defined with DefineAsset"),
+    OTHER_ASSET("coin {0} is not of the asset {1}: name the coin's asset, and use one asset in a request"),
+    ISSUER_ONLY("only the issuer of {0} may send this: LookUpAsset shows that issuer"),
+    ADMINISTRATOR_ONLY(
+            "only the ledger's administrator may send this, or a party's own key for an asset named PARTY:NAME"),
+    CAP_IS_A_SETTING("change the cap of the first asset with kingcobra govern set supplyCap=N"),
+    FREEZE_FIRST(
+            "only a service with a grant pays for another account, or the issuer after it has frozen that account"),
+    FROZEN("the payer's account in {0} is frozen: ask that asset's issuer to lift the freeze"),
+    FROZEN_BY_ANOTHER("another service or the issuer has frozen this account: ask the issuer to lift that freeze"),
+    PAYER_NOT_SERVED("no money leaves the account of a revoked client: it must be permitted again first"),
 
     // Minting
     PROOF_OF_WORK_DIGITS("expected proof of work of {0} digits for each coin: call MacClient.mint"),
     NEXT_SERIAL("the next serial number is {0}"),
-    MINT_LIMIT("expected at most {0}: retire coins, or raise the cap with kingcobra govern set supplyCap=N"),
+    MINT_LIMIT(
+            "expected at most {0}: retire coins, or raise the cap with ChangeAsset, or for the first asset with kingcobra govern set supplyCap=N"),
 
-    // Receipts, slips and transactions
-    RECEIPT_DIFFERS("receipt {0} has other goods, another holder or another hop"),
+    // Slips and transactions
     INVALID_TRANSACTION("expected a joint transaction"),
-    EMPTY_TRANSACTION("expected at least one coin or receipt"),
+    EMPTY_TRANSACTION("expected at least one coin"),
     SIGNER_NOT_SERVED(
             "the signer's party is suspended, or the signer has no permit: try again when the group serves it"),
     SIGNER_KEY_REPLACED("the key {0} does not sign for its client now: ask for new terms, signed with the current key"),

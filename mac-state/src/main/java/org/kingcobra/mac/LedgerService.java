@@ -15,6 +15,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.StakeRegistry;
 import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.MakeCoin;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
@@ -24,6 +25,8 @@ import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerEvents.Posted;
+import org.kingcobra.mac.LedgerQueries.AssetBalance;
+import org.kingcobra.mac.LedgerQueries.AssetsOf;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
@@ -37,10 +40,10 @@ import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
-import org.kingcobra.mac.LedgerQueries.KeyHoldings;
+import org.kingcobra.mac.LedgerQueries.ListAssets;
+import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.PaymentPage;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
@@ -60,6 +63,7 @@ public final class LedgerService implements StakeRegistry {
     private static final int EVENT_BYTES_MAX = 1 << 30;
 
     private final LedgerConfiguration configuration;
+    private final AssetBook assets;
     private final StatementBook statements;
     private final HopLog hops;
     private final CoinBook coins;
@@ -73,97 +77,109 @@ public final class LedgerService implements StakeRegistry {
      */
     public LedgerService(LedgerConfiguration configuration, Definition service) {
         this.configuration = service.setting("configuration", configuration);
+        assets = new AssetBook(service, configuration);
         statements = new StatementBook(service);
         hops = new HopLog(service, configuration.retention(), statements::removeLines);
-        coins = new CoinBook(service, hops, statements, configuration.supplyCap());
+        coins = new CoinBook(service, hops, statements);
         escrows = new EscrowBook(service, coins, hops, configuration);
-        definePayments(service);
-        ReceiptBook receipts = new ReceiptBook(service);
-        defineSignedTerms(service, receipts);
+        PaymentCommands payments = new PaymentCommands(assets, coins, hops);
+        defineIssuing(service, payments);
+        definePayments(service, payments);
+        defineSignedTerms(service);
         defineQueries(service);
         defineLists(service);
         // A client cannot read the account of its later key, so it could not find what that key holds.
         service.on(
                 ReplaceKey.class,
                 (replace, call) -> call.require(
-                        !coins.hasAccount(replace.newKey().asId())
-                                && !receipts.isHolder(replace.newKey().asId()),
+                        !coins.hasAccount(replace.newKey().asId()),
                         CoreStatus.PERMIT_REFUSED,
                         LedgerReason.KEY_IS_A_PAYEE.with()));
         service.event(
                 Posted.class,
                 (subject, reader) -> LedgerEvents.accountOf(subject)
-                        .filter(accessOf(reader)::allowsInFull)
+                        .filter(new AccountAccess(reader, assets)::allowsInFull)
                         .isPresent());
         service.retainEvents(EVENTS_MAX, EVENT_BYTES_MAX);
         // A spend whose hop has gone by can never succeed, so the payer may choose other coins under the same id.
-        service.temporaryRefusals(LedgerStatus.COIN_IN_ESCROW, LedgerStatus.HOP_GONE_BY);
+        service.temporaryRefusals(
+                LedgerStatus.COIN_IN_ESCROW,
+                LedgerStatus.HOP_GONE_BY,
+                LedgerStatus.ACCOUNT_FROZEN,
+                LedgerStatus.PAYER_REVOKED,
+                LedgerStatus.RECEIVER_REVOKED);
         // A former party has paid for the coins and the statements of others. Its payments leave with the retention.
         service.sweepNothing();
     }
 
-    private void definePayments(Definition service) {
-        PaymentCommands payments = new PaymentCommands(service, coins, hops, configuration.mint());
-        Minting minting = new Minting(coins, configuration);
-        Definition ofMint = Ledger.administeredBy(service, configuration.mint(), LedgerStatus.NOT_THE_MINT);
-        ofMint.command(Mint.class, minting::mint);
-        ofMint.command(
-                MintAmount.class, (mint, call) -> minting.mint(new Mint(mint.amount(), 1, mint.receiver()), call));
-        ofMint.action(Money.Grant.class, payments::grant);
-        ofMint.action(RefundEscrows.class, escrows::refundAll);
+    private void defineIssuing(Definition service, PaymentCommands payments) {
+        Minting minting = new Minting(assets, coins, configuration);
+        assets.forIssuer(service, Mint.class, mint -> mint).command(Mint.class, minting::mint);
+        assets.forIssuer(service, MintAmount.class, mint -> mint)
+                .command(
+                        MintAmount.class,
+                        (mint, call) ->
+                                minting.mint(new Mint(mint.amount(), 1, mint.receiver()).in(mint.assetName()), call));
+        assets.forIssuer(service, Money.Grant.class, grant -> grant).action(Money.Grant.class, assets::grant);
+        assets.forIssuer(service, Money.Freeze.class, freeze -> freeze).action(Money.Freeze.class, payments::freeze);
+        assets.forIssuer(service, Money.PayFor.class, Money.PayFor::pay)
+                .command(
+                        Money.PayFor.class,
+                        (order, call) ->
+                                payments.pay(payments.onBehalfOf(order.payer(), order.pay(), call), order.pay(), call));
+        Ledger.administeredBy(service, configuration.mint(), LedgerStatus.NOT_THE_MINT)
+                .action(RefundEscrows.class, escrows::refundAll);
+    }
 
-        service.command(Money.Pay.class, (pay, call) -> payments.pay(call.client(), pay, call));
+    private void definePayments(Definition service, PaymentCommands payments) {
+        service.command(Money.Pay.class, (pay, call) -> payments.pay(payments.ofClient(pay, call), pay, call));
         service.command(Transfer.class, payments::transfer);
+        service.command(MakeCoin.class, payments::makeCoin);
         service.command(Retire.class, payments::retire);
-        service.command(OpenEscrow.class, escrows::open);
+        service.command(Money.Burn.class, payments::burn);
+        service.command(OpenEscrow.class, (open, call) -> escrows.open(payments.ofClient(open, call), open, call));
         service.command(Money.Release.class, escrows::release);
         service.command(Money.Refund.class, escrows::refund);
 
         Definition ofServices = service.onlyForServices(LedgerStatus.ONLY_FOR_SERVICES);
-        ofServices.command(
-                Money.PayFor.class,
-                (order, call) -> payments.pay(payments.granted(order.payer(), call), order.pay(), call));
         ofServices.command(Money.PayCoins.class, payments::payCoins);
         ofServices.command(Money.Payout.class, payments::payOut);
-        ofServices.command(Money.Burn.class, payments::burn);
-        ofServices.command(Money.Hold.class, (hold, call) -> escrows.hold(call.client(), hold, call));
+        ofServices.command(Money.Hold.class, (hold, call) -> escrows.hold(payments.ofClient(hold, call), hold, call));
         ofServices.command(
                 Money.HoldFor.class,
-                (order, call) -> escrows.hold(payments.granted(order.payer(), call), order.hold(), call));
-        ofServices.command(Money.HoldCoins.class, escrows::hold);
+                (order, call) ->
+                        escrows.hold(payments.onBehalfOf(order.payer(), order.hold(), call), order.hold(), call));
+        ofServices.command(
+                Money.HoldCoins.class, (hold, call) -> escrows.hold(payments.ofClient(hold, call), hold, call));
         ofServices.command(Money.ReleasePart.class, escrows::releasePart);
     }
 
-    private void defineSignedTerms(Definition service, ReceiptBook receipts) {
-        TransactionCommands transactions = new TransactionCommands(service, coins, hops, receipts, configuration);
-        service.command(Redeem.class, new SlipCommands(service, coins, hops, escrows)::redeem);
+    private void defineSignedTerms(Definition service) {
+        TransactionCommands transactions = new TransactionCommands(service, coins, hops, configuration);
+        service.command(Redeem.class, new SlipCommands(service, coins, hops, assets)::redeem);
         service.action(Commit.class, transactions::commit);
         service.command(OutcomeOf.class, transactions::outcome);
-        guard(service, ReceiptsOf.class, receipts::page);
-        guard(service, HeldByKey.class, (query, access) -> {
-            ClientId holder = access.require(query.key().asId());
-            return new KeyHoldings(holdings(holder), receipts.page(new ReceiptsOf(holder, query.after()), access));
-        });
     }
 
     private void defineQueries(Definition service) {
-        service.query(TotalSupply.class, query -> supply());
+        service.query(LookUpAsset.class, query -> assets.require(query.name()));
+        service.query(TotalSupply.class, query -> supply(query.assetName()));
         guard(
                 service,
                 BalancesOf.class,
                 (query, access) -> query.participants().stream()
-                        .map(client -> coins.account(access.require(client)))
-                        .map(account -> new Balance(account.free(), account.escrowed()))
+                        .map(client ->
+                                coins.account(access.require(client, query)).balance())
                         .toList());
         guard(service, BalanceAt.class, (query, access) -> {
-            Account account = coins.account(access.require(query.account()));
+            AccountKey key = access.require(query.account(), query);
             access.reader().requireReached(query.time());
             return statements
-                    .closing(query.account(), account, query.time(), hops)
+                    .closing(key, coins.account(key), query.time(), hops)
                     .balance();
         });
         guard(service, StatementOf.class, (query, access) -> {
-            Account account = coins.account(access.require(query.account()));
+            Account account = coins.account(access.require(query.account(), query));
             query.until().ifPresent(access.reader()::requireReached);
             query.from().ifPresent(access.reader()::requireReached);
             return statements.statement(query, account, hops, access);
@@ -172,10 +188,21 @@ public final class LedgerService implements StakeRegistry {
                 service,
                 PaymentOf.class,
                 (query, access) -> access.show(hops.require(query.number()).payment()));
-        guard(service, HoldingsOf.class, (query, access) -> holdings(access.require(query.holder())));
+        guard(
+                service,
+                HoldingsOf.class,
+                (query, access) ->
+                        coins.account(access.require(query.holder(), query)).coins());
+        guard(
+                service,
+                HeldByKey.class,
+                (query, access) ->
+                        coins.account(access.require(query.key().asId(), query)).coins());
         guard(service, HoldersOf.class, (query, access) -> {
             List<CoinState> states = query.coins().stream().map(coins::state).toList();
-            states.forEach(state -> state.holder().ifPresent(access::require));
+            states.forEach(state -> state.holder()
+                    .ifPresent(holder ->
+                            access.require(new AccountKey(holder, state.asset().orElseThrow()))));
             return states;
         });
         guard(service, TrailOf.class, this::trailOf);
@@ -183,39 +210,36 @@ public final class LedgerService implements StakeRegistry {
 
     /** Each list is read from the reader's own index. An entry is still checked, because an account can leave its party. */
     private void defineLists(Definition service) {
-        guard(service, RecentPayments.class, this::recent);
-        guard(service, HopsAfter.class, (query, access) -> {
-            long after = query.payment();
-            List<Hop> examined = page(access.select(
-                    () -> hops.numbersAfter(after),
-                    party -> hops.numbersAfter(party, after),
-                    account -> statements.numbersAfter(account, after, hops)));
-            return new HopPage(
-                    examined.stream()
-                            .filter(hop -> access.allows(hop.payment()))
-                            .map(access::show)
-                            .toList(),
-                    lastIfFull(examined).map(hop -> hop.payment().number()));
+        service.query(ListAssets.class, query -> assets.page(query.after()));
+        guard(service, AssetsOf.class, (query, access) -> {
+            AccountAccess.refuseUnless(access.allowsInFull(query.holder()), query.holder());
+            return coins.accountsAfter(query.holder(), query.after().orElse(""))
+                    .limit(LedgerQueries.PAGE_PAYMENTS)
+                    .map(key -> new AssetBalance(
+                            assets.require(key.asset()), coins.account(key).balance()))
+                    .toList();
         });
+        guard(service, RecentPayments.class, this::recent);
+        guard(service, HopsAfter.class, this::hopPage);
         guard(service, EscrowsOf.class, (query, access) -> {
+            String asset = assets.nameOf(query);
             List<EscrowState> examined = escrows.page(query, access);
             return new EscrowPage(
-                    examined.stream().filter(access::allows).map(access::show).toList(),
+                    examined.stream()
+                            .filter(escrow -> escrow.asset().equals(asset) && access.allows(escrow))
+                            .map(access::show)
+                            .toList(),
                     lastIfFull(examined).map(escrow -> escrow.id().number()));
         });
         guard(service, EscrowsOfAccount.class, (query, access) -> {
-            access.require(query.account());
+            access.require(query.account(), query);
             return escrows.page(query).stream().map(access::show).toList();
         });
     }
 
     private <Q extends Query<R>, R> void guard(
             Definition service, Class<Q> type, BiFunction<Q, AccountAccess, R> handler) {
-        service.query(type, (query, reader) -> handler.apply(query, accessOf(reader)));
-    }
-
-    private AccountAccess accessOf(Requester reader) {
-        return new AccountAccess(reader, configuration.mint());
+        service.query(type, (query, reader) -> handler.apply(query, new AccountAccess(reader, assets)));
     }
 
     private List<Hop> page(Stream<Long> numbers) {
@@ -226,24 +250,45 @@ public final class LedgerService implements StakeRegistry {
         return examined.stream().skip(LedgerQueries.PAGE_PAYMENTS - 1).findFirst();
     }
 
+    private static Stream<Hop> visible(List<Hop> examined, String asset, AccountAccess access) {
+        return examined.stream().filter(hop -> hop.payment().asset().equals(asset) && access.allows(hop.payment()));
+    }
+
+    private HopPage hopPage(HopsAfter query, AccountAccess access) {
+        String asset = assets.nameOf(query);
+        long after = query.payment();
+        List<Hop> examined = page(access.select(
+                asset,
+                () -> hops.numbersAfter(after),
+                party -> hops.numbersAfter(asset, party, after),
+                account -> statements.numbersAfter(account, after, hops)));
+        return new HopPage(
+                visible(examined, asset, access).map(access::show).toList(),
+                lastIfFull(examined).map(hop -> hop.payment().number()));
+    }
+
     private PaymentPage recent(RecentPayments query, AccountAccess access) {
+        String asset = assets.nameOf(query);
         long before = query.before() == 0 ? Long.MAX_VALUE : query.before();
-        Function<ClientId, Stream<Long>> ofAccount = account -> statements.numbersBefore(account, before, hops);
-        Stream<Long> numbers = query.account()
-                .map(access::require)
-                .map(ofAccount)
+        Function<AccountKey, Stream<Long>> ofAccount = account -> statements.numbersBefore(account, before, hops);
+        List<Hop> examined = page(query.account()
+                .map(holder -> ofAccount.apply(access.require(holder, query)))
                 .orElseGet(() -> access.select(
-                        () -> hops.numbersBefore(before), party -> hops.numbersBefore(party, before), ofAccount));
-        List<Payment> examined = page(numbers).stream().map(Hop::payment).toList();
+                        asset,
+                        () -> hops.numbersBefore(before),
+                        party -> hops.numbersBefore(asset, party, before),
+                        ofAccount)));
         return new PaymentPage(
-                examined.stream().filter(access::allows).map(access::show).toList(),
-                lastIfFull(examined).map(Payment::number));
+                visible(examined, asset, access)
+                        .map(hop -> access.show(hop.payment()))
+                        .toList(),
+                lastIfFull(examined).map(hop -> hop.payment().number()));
     }
 
     private Trail trailOf(TrailOf query, AccountAccess access) {
         if (query.fromPayment() == 0) {
             CoinBook.Holding held = coins.require(query.coin());
-            access.require(held.holder());
+            access.require(held.account());
             return hops.trail(
                     query.coin(), held.newest().payment(), held.newest().digest(), access);
         }
@@ -254,7 +299,7 @@ public final class LedgerService implements StakeRegistry {
 
     /** The holder of a coin, or empty if the coin does not exist. A coin in escrow still belongs to its payer. */
     public Optional<ClientId> owner(CoinId coin) {
-        return coins.find(coin).map(CoinBook.Holding::holder);
+        return coins.find(coin).map(held -> held.account().holder());
     }
 
     /** Whether an escrow is open. A service's escrow closes without that service only by {@link RefundEscrows}. */
@@ -277,24 +322,30 @@ public final class LedgerService implements StakeRegistry {
         return hops.find(payment);
     }
 
-    /** A key's free coins, ascending by value. */
+    /** A key's free coins of the first asset, ascending by value. */
     public List<Coin> holdings(ClientId holder) {
-        return coins.account(holder).coins();
+        return coins.account(new AccountKey(holder, Asset.FIRST)).coins();
     }
 
-    /** The value of a key's coins, without those in escrow. */
+    /** The value of a key's coins of the first asset, without those in escrow. */
     public long balance(ClientId participant) {
-        return coins.account(participant).free();
+        return balance(participant, Asset.FIRST).value();
     }
 
-    /** The value of a key's coins, including those in escrow. */
+    /** A key's balance in an asset. An unknown asset refuses the current request. */
+    public Balance balance(ClientId participant, String asset) {
+        return coins.account(new AccountKey(participant, assets.require(asset).name()))
+                .balance();
+    }
+
+    /** The value of a key's coins of the first asset, including those in escrow. Other assets can cost nothing. */
     @Override
     public long stake(ClientId client) {
-        return coins.account(client).total();
+        return coins.account(new AccountKey(client, Asset.FIRST)).total();
     }
 
     /**
-     * The next {@value LedgerQueries#PAGE_PAYMENTS} hops that the ledger still keeps, oldest first. Nothing is concealed, so a service
+     * The next {@value LedgerQueries#PAGE_PAYMENTS} hops of all assets that the ledger still keeps, oldest first. Nothing is concealed, so a service
      * must check {@link Requester#mayView} before it passes them on.
      *
      * @param payment 0, or the number of the last payment of the previous page
@@ -303,9 +354,14 @@ public final class LedgerService implements StakeRegistry {
         return page(hops.numbersAfter(payment));
     }
 
-    /** The totals of minted, held, escrowed and retired value. */
+    /** The totals of the first asset. */
     public Supply supply() {
-        return coins.supply();
+        return supply(Asset.FIRST);
+    }
+
+    /** The totals of an asset's minted, held, escrowed and retired value. An unknown asset refuses the current request. */
+    public Supply supply(String asset) {
+        return coins.supply(assets.require(asset));
     }
 
     /** The ledger's first settings. The group may have changed the supply cap and the retention since. */
@@ -320,8 +376,7 @@ public final class LedgerService implements StakeRegistry {
      */
     public List<String> audit() {
         List<String> findings = new ArrayList<>();
-        coins.audit(findings::add);
-        escrows.audit(findings::add);
+        coins.audit(escrows.lockedValues(), findings::add);
         return findings;
     }
 }

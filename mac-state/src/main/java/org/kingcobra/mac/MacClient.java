@@ -1,6 +1,5 @@
 package org.kingcobra.mac;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +12,8 @@ import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.MakeCoin;
 import org.kingcobra.mac.LedgerCommands.Minted;
-import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
@@ -24,24 +23,39 @@ import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 
 /**
- * A client for making payments and querying the ledger under one identity.
+ * A client for making payments and querying the ledger under one identity, in one {@link Asset}.
  *
  * <p>Futures complete as described for {@link Client}. A refusal completes the future normally, with an {@link Answer}
  * that carries the reason. Queries are linearizable reads. This class is thread-safe.
  *
- * <p>A program that spends coins only through this class cannot be found guilty of a double spend, even with two
+ * <p>A program that signs no {@link PaymentSlip} cannot be found guilty of a double spend, even with two
  * devices or after a crash. After a refusal or an exception, call {@link #coins} to obtain new handles.
  */
 public final class MacClient {
     private final Client client;
+    private final String asset;
 
-    /** Acts under the client's identity. */
+    /** Acts under the client's identity, in the first asset. */
     public MacClient(Client client) {
+        this(client, Asset.FIRST);
+    }
+
+    private MacClient(Client client, String asset) {
         this.client = client;
+        this.asset = asset;
+    }
+
+    /** The same client in another asset. */
+    public MacClient in(String name) {
+        return new MacClient(client, name);
+    }
+
+    /** The name of the asset that this client's methods concern. */
+    public String asset() {
+        return asset;
     }
 
     /** The client of the same identity, which sends all other commands and queries as records. */
@@ -59,14 +73,16 @@ public final class MacClient {
      */
     public CompletableFuture<Answer<CoinId>> mint(long denomination, int count, ClientId receiver, ProofOfWork work) {
         return then(
-                client.submit(new TotalSupply()),
-                supply -> client.submit(work.mintCommand(groupId(), supply.minted(), denomination, count, receiver))
+                client.submit(new TotalSupply().in(asset)),
+                supply -> client.submit(work.mintCommand(groupId(), supply.minted(), denomination, count, receiver)
+                                .in(asset))
                         .thenApply(answer -> answer.map(Minted::first)));
     }
 
     /** Follows the payments to this client, from a position that the caller can store. Close the follower after use. */
     public EventFollower<LedgerEvents.Received> received() {
-        return EventFollower.of(client, Ledger.NAME, LedgerEvents.Posted.subject(id()), LedgerEvents.Received.class);
+        return EventFollower.of(
+                client, Ledger.NAME, LedgerEvents.Posted.subject(id(), asset), LedgerEvents.Received.class);
     }
 
     Digest groupId() {
@@ -76,21 +92,30 @@ public final class MacClient {
     /** Returns new handles for all free coins of this client, ascending by value. */
     public CompletableFuture<Answer<List<MacCoin>>> coins() {
         return then(
-                client.submit(new HoldingsOf(id())),
+                client.submit(new HoldingsOf(id()).in(asset)),
                 coins -> done(coins.stream()
                         .map(coin -> new MacCoin(this, coin.id(), coin.value(), coin.hop()))
                         .toList()));
     }
 
+    /** Makes a coin of exactly this value out of the largest ones, for a slip or a joint transaction. */
+    public CompletableFuture<Answer<MacCoin>> coin(long value) {
+        return then(
+                client.submit(new MakeCoin(value, Optional.of(asset))),
+                coin -> done(new MacCoin(this, coin.id(), coin.value(), coin.hop())));
+    }
+
     /**
      * Returns the handle of a coin that another party claims to have sent. It is refused unless this client holds the
-     * coin, and the coin is free. A coin in an account that this client may not see gives {@code NOT_A_READER}.
+     * coin, and the coin is free and of this client's asset. A coin in an account that this client may not see gives {@code NOT_A_READER}.
      */
     public CompletableFuture<Answer<MacCoin>> receive(CoinId id) {
         return then(client.submit(new HoldersOf(List.of(id))), coins -> {
             CoinState coin = coins.get(0);
             if (!coin.holder().equals(Optional.of(id()))) {
                 return refused(LedgerStatus.NOT_THE_OWNER);
+            } else if (!coin.asset().equals(Optional.of(asset))) {
+                return refused(LedgerStatus.ASSETS_DIFFER);
             }
             return coin.condition() == CoinCondition.FREE
                     ? done(new MacCoin(this, id, coin.denomination(), coin.hop()))
@@ -98,7 +123,7 @@ public final class MacClient {
         });
     }
 
-    /** Starts to move several coins and goods receipts at once, alone or with other parties. */
+    /** Starts to move several coins of any assets at once, alone or with other parties. */
     public MacTransaction transaction() {
         return new MacTransaction(this);
     }
@@ -117,40 +142,17 @@ public final class MacClient {
         return client.submit(new OutcomeOf(transaction));
     }
 
-    /** The goods receipts that this client holds, ascending by id. */
-    public CompletableFuture<Answer<List<GoodsReceipt>>> receipts() {
-        return receiptsAfter(Digest.ZERO, new ArrayList<>());
-    }
-
-    private CompletableFuture<Answer<List<GoodsReceipt>>> receiptsAfter(Digest after, List<GoodsReceipt> found) {
-        return then(client.submit(new ReceiptsOf(id(), after)), page -> {
-            found.addAll(page.receipts());
-            return page.hasMore() ? receiptsAfter(found.get(found.size() - 1).id(), found) : done(List.copyOf(found));
-        });
-    }
-
-    /**
-     * Reserves an amount for a payment slip, which its receiver can redeem without the payer.
-     *
-     * @param deadlineMicros agreed time at which the money returns unless the slip was redeemed
-     */
-    public CompletableFuture<Answer<BlankSlip>> reserve(long amount, long deadlineMicros) {
-        return then(
-                client.submit(new OpenEscrow(id(), amount, deadlineMicros)),
-                opened -> done(new BlankSlip(this, opened.coin(), deadlineMicros)));
-    }
-
     /**
      * Redeems a payment slip whose receiver is this client. Check {@link Redeemed#isPaid}: a double spend is answered
      * with evidence, not refused.
      */
     public CompletableFuture<Answer<Redeemed>> redeem(PaymentSlip slip) {
-        return client.submit(new Redeem(slip));
+        return client.submit(new Redeem(slip).in(asset));
     }
 
     /** The value that a participant can spend. */
     public CompletableFuture<Answer<Long>> balance(ClientId participant) {
-        return client.submit(new BalancesOf(List.of(participant)))
+        return client.submit(new BalancesOf(List.of(participant)).in(asset))
                 .thenApply(answer -> answer.map(balances -> balances.get(0).value()));
     }
 
@@ -160,9 +162,9 @@ public final class MacClient {
      */
     public Stream<Hop> hops() {
         return Stream.iterate(
-                        client.call(new HopsAfter(0)),
+                        client.call(new HopsAfter(0).in(asset)),
                         page -> page.next().isPresent() || !page.hops().isEmpty(),
-                        page -> client.call(new HopsAfter(page.next().orElse(Long.MAX_VALUE))))
+                        page -> client.call(new HopsAfter(page.next().orElse(Long.MAX_VALUE)).in(asset)))
                 .flatMap(page -> page.hops().stream());
     }
 

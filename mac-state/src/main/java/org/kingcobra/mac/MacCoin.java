@@ -1,10 +1,13 @@
 package org.kingcobra.mac;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.LedgerCommands.Retire;
 
 /**
@@ -34,7 +37,12 @@ public final class MacCoin {
         return id;
     }
 
-    /** The coin's value, in the ledger's unit. */
+    /** The name of the coin's asset. */
+    public String asset() {
+        return owner.asset();
+    }
+
+    /** The coin's value, in its asset's smallest unit. */
     public long denomination() {
         return denomination;
     }
@@ -55,6 +63,19 @@ public final class MacCoin {
     /** Transfers the coin to its own holder. That invalidates everything that was signed at its previous hop. */
     public CompletableFuture<Answer<Payment>> renew() {
         return move(owner.id());
+    }
+
+    /**
+     * Signs a slip for the coin, and uses up the handle. Until the slip is redeemed or has expired, do not name the coin in another
+     * payment, and keep at least its value: the receiver could otherwise prove a double spend.
+     *
+     * @param payer the identity of this client
+     * @param deadlineMicros agreed time at which the slip expires
+     * @throws IllegalArgumentException if the identity is another one
+     */
+    public PaymentSlip promise(ClientId receiver, Identity payer, long deadlineMicros) {
+        checkArgument(payer.id().equals(owner.client().key()), "expected the identity of the coin's holder");
+        return PaymentSlip.sign(owner.groupId(), payer, take(receiver), deadlineMicros);
     }
 
     /** Retires the coin permanently, and uses up the handle. */

@@ -5,7 +5,9 @@ import static com.google.common.base.Preconditions.checkState;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Answer;
@@ -13,14 +15,13 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.JointTransaction.CoinPayment;
-import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 
 /**
  * Builds one participant's side of an atomic transaction: what the participant gives, and what it expects in return.
  *
- * <p>For a plain payment, call {@link #submit}. A transaction that involves goods or other signers takes four steps:
+ * <p>For a plain payment, call {@link #submit}. A transaction that involves other signers takes four steps:
  *
  * <ol>
  *   <li>Each participant calls {@link #propose}.
@@ -36,9 +37,7 @@ public final class MacTransaction {
     private final MacClient owner;
     private final List<MacCoin> coins = new ArrayList<>();
     private final List<Spend> spends = new ArrayList<>();
-    private final List<Delivery> deliveries = new ArrayList<>();
-    private final List<Goods> expectedGoods = new ArrayList<>();
-    private long expectedValue;
+    private final Map<String, Long> expected = new TreeMap<>();
     private Optional<Part> proposed = Optional.empty();
     private boolean ended;
 
@@ -46,7 +45,7 @@ public final class MacTransaction {
         this.owner = owner;
     }
 
-    /** Adds a coin, whose handle is used up. */
+    /** Adds a coin of any asset, whose handle is used up. */
     public MacTransaction pay(MacCoin coin, ClientId receiver) {
         checkNotProposed();
         spends.add(coin.take(receiver));
@@ -54,50 +53,21 @@ public final class MacTransaction {
         return this;
     }
 
-    /**
-     * Adds a new receipt for goods that this party owes as their issuer.
-     *
-     * @throws IllegalArgumentException if this party is not the issuer
-     * @throws IllegalStateException if the transaction was proposed or has ended
-     */
-    public MacTransaction issue(Goods goods, ClientId receiver) {
-        checkNotProposed();
-        checkArgument(goods.issuer().equals(owner.id()), "expected %s as the issuer of %s", owner.id(), goods);
-        deliveries.add(new Delivery(goods, receiver, Optional.empty(), 0));
-        return this;
+    /** Demands a value in the asset of the client that has begun this transaction, as {@link #expect(long, String)} does. */
+    public MacTransaction expect(long value) {
+        return expect(value, owner.asset());
     }
 
     /**
-     * Adds a receipt that this party holds. Handing it to its issuer ends it.
-     *
-     * @throws IllegalArgumentException if this party is not the holder
-     * @throws IllegalStateException if the transaction was proposed or has ended
-     */
-    public MacTransaction handOver(GoodsReceipt receipt, ClientId receiver) {
-        checkNotProposed();
-        boolean isHeld = List.of(owner.id(), owner.client().key()).contains(receipt.holder());
-        checkArgument(isHeld, "expected %s as the holder of %s", owner.id(), receipt);
-        deliveries.add(new Delivery(receipt.goods(), receiver, Optional.of(receipt.id()), receipt.hop()));
-        return this;
-    }
-
-    /**
-     * Demands coins worth at least this much from the other parties. Demands add up.
+     * Demands coins of an asset that are worth at least this much from the other parties. Demands add up.
      *
      * @throws IllegalArgumentException if the value is negative
      * @throws IllegalStateException if the transaction was proposed or has ended
      */
-    public MacTransaction expect(long value) {
+    public MacTransaction expect(long value, String asset) {
         checkNotProposed();
         checkArgument(value >= 0, "expected a value of at least 0, got %s", value);
-        expectedValue = Math.addExact(expectedValue, value);
-        return this;
-    }
-
-    /** Demands one more receipt for exactly these goods from the other parties. */
-    public MacTransaction expect(Goods goods) {
-        checkNotProposed();
-        expectedGoods.add(goods);
+        expected.merge(asset, value, Math::addExact);
         return this;
     }
 
@@ -115,10 +85,10 @@ public final class MacTransaction {
     public JointTransaction propose(String reference, long deadlineMicros) {
         checkNotProposed();
         List<CoinPayment> payments = IntStream.range(0, coins.size())
-                .mapToObj(i -> new CoinPayment(spends.get(i), coins.get(i).denomination()))
+                .mapToObj(i -> new CoinPayment(
+                        spends.get(i), coins.get(i).denomination(), coins.get(i).asset()))
                 .toList();
-        Part part = new Part(
-                owner.id(), ClientKey.of(owner.client().key()), reference, deadlineMicros, payments, deliveries);
+        Part part = new Part(owner.id(), ClientKey.of(owner.client().key()), reference, deadlineMicros, payments);
         JointTransaction proposal = JointTransaction.of(owner.groupId(), List.of(part));
         proposed = Optional.of(part);
         return proposal;
@@ -143,18 +113,19 @@ public final class MacTransaction {
                 signer.id());
         checkArgument(terms.isFor(owner.groupId()), "expected terms for this group's ledger");
         checkArgument(terms.parts().contains(proposed.get()), "expected terms that contain the proposal unchanged");
-        long value = terms.valueFor(owner.id());
-        checkArgument(value >= expectedValue, "expected coins worth %s, the terms give %s", expectedValue, value);
-        List<Goods> offered = new ArrayList<>(terms.goodsFor(owner.id()));
-        for (Goods goods : expectedGoods) {
-            checkArgument(offered.remove(goods), "expected a receipt for %s, the terms give %s", goods, offered);
-        }
+        Map<String, Long> offered = terms.valuesFor(owner.id());
+        expected.forEach((asset, value) -> checkArgument(
+                offered.getOrDefault(asset, 0L) >= value,
+                "expected %s of %s, the terms give %s",
+                value,
+                asset,
+                offered));
         JointTransaction signed = terms.signUnchecked(signer);
         end();
         return signed;
     }
 
-    /** Sends the {@link #transfer}, and answers with one payment for each receiver. */
+    /** Sends the {@link #transfer}, and answers with one payment for each receiver and asset. */
     public CompletableFuture<Answer<List<Payment>>> submit() {
         return owner.client().submit(transfer());
     }
@@ -163,13 +134,13 @@ public final class MacTransaction {
      * Ends a plain payment, and returns the command that moves all its coins or none. To survive a crash, store the
      * command and send it under a request id.
      *
-     * @throws IllegalStateException if the transaction has ended, has no coins, or involves goods or demands
+     * @throws IllegalStateException if the transaction has ended, has no coins, or has demands
      */
     public Transfer transfer() {
         checkState(!ended && !spends.isEmpty(), "expected an open transaction with coins to pay");
         checkState(
-                proposed.isEmpty() && deliveries.isEmpty() && expectedGoods.isEmpty() && expectedValue == 0,
-                "expected a plain payment; with goods or demands, call propose, sign and commit");
+                proposed.isEmpty() && expected.isEmpty(),
+                "expected a plain payment; with demands, call propose, sign and commit");
         end();
         return new Transfer(List.copyOf(spends));
     }

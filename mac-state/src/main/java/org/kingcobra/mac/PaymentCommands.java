@@ -1,110 +1,157 @@
 package org.kingcobra.mac;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
-import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.CoinBook.Order;
+import org.kingcobra.mac.LedgerCommands.MakeCoin;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.Payment.Kind;
 
 /** Decides whose money a request may move, and makes the payments that involve no escrow. */
 final class PaymentCommands {
-    /** The market passes orders on, and the court takes fees, while their payers send nothing. */
-    private static final ImmutableSet<Integer> GRANTED_AT_FIRST = ImmutableSet.of(4, 5);
+    /**
+     * The account from which a request takes money.
+     *
+     * @param taker the issuer or granted service that names the payer. It passes a freeze of its own
+     */
+    record Debit(AccountKey account, Optional<ClientId> taker) {}
 
+    private final AssetBook assets;
     private final CoinBook coins;
     private final HopLog hops;
-    private final ClientId mint;
-    private final ServiceMap<Integer, Boolean> grants;
 
-    PaymentCommands(Definition service, CoinBook coins, HopLog hops, ClientId mint) {
+    PaymentCommands(AssetBook assets, CoinBook coins, HopLog hops) {
+        this.assets = assets;
         this.coins = coins;
         this.hops = hops;
-        this.mint = mint;
-        grants = service.map("grants", Integer.class, Boolean.class);
     }
 
-    void grant(Money.Grant grant, Invocation call) {
-        call.withoutQuota(() -> grants.update(grant.serviceTag(), false, old -> grant.isGranted()));
+    Debit ofClient(Asset.Named<?> request, Invocation call) {
+        return new Debit(new AccountKey(call.client(), assets.nameOf(request)), Optional.empty());
     }
 
-    /** Returns the payer, or refuses unless the calling service may take its money. */
-    ClientId granted(ClientId payer, Invocation call) {
-        int tag = call.caller().orElseThrow();
-        call.require(
-                payer.equals(call.client()) || grants.getOrDefault(tag, GRANTED_AT_FIRST.contains(tag)),
-                LedgerStatus.NOT_GRANTED,
-                LedgerReason.GRANT_MISSING.with(tag));
-        return payer;
-    }
-
-    Payment pay(ClientId payer, Money.Pay pay, Invocation call) {
-        if (pay.amount() > 0) {
-            coins.admitPayee(pay.to(), call);
+    /** Refuses unless the calling service has a grant, or the issuer has frozen the payer. */
+    Debit onBehalfOf(ClientId payer, Asset.Named<?> request, Invocation call) {
+        AccountKey account = new AccountKey(payer, assets.nameOf(request));
+        Optional<ClientId> grantee = assets.grantee(account.asset(), call);
+        if (grantee.isPresent() || (call.caller().isPresent() && payer.equals(call.client()))) {
+            return new Debit(account, grantee);
         }
-        return payAmount(
-                new CoinBook.Order(
-                        kindOf(call), payer, pay.to(), pay.reference().orElse("")),
-                pay.amount(),
-                call);
+        Asset asset = assets.require(account.asset());
+        Optional<ClientId> issuer = Optional.of(asset.issuer());
+        if (AssetBook.isIssuer(asset, call) && coins.account(account).frozenBy().equals(issuer)) {
+            return new Debit(account, issuer);
+        }
+        throw call.caller().isPresent()
+                ? notGranted(asset, call)
+                : new RefusedException(LedgerStatus.ONLY_FOR_SERVICES, LedgerReason.FREEZE_FIRST.with());
+    }
+
+    private static RefusedException notGranted(Asset asset, Invocation call) {
+        return new RefusedException(
+                LedgerStatus.NOT_GRANTED,
+                LedgerReason.GRANT_MISSING.with(call.caller().orElseThrow(), asset.name()));
+    }
+
+    /** The issuer overrules any freeze. A service can neither lift nor take over that of another. */
+    void freeze(Money.Freeze freeze, Invocation call) {
+        Asset asset = assets.require(freeze.assetName());
+        Optional<ClientId> grantee = assets.grantee(asset.name(), call);
+        if (grantee.isEmpty() && call.caller().isPresent() && !AssetBook.isIssuer(asset, call)) {
+            throw notGranted(asset, call);
+        }
+        ClientId actor =
+                grantee.orElseGet(() -> assets.requireIssuer(freeze, call).issuer());
+        AccountKey key = new AccountKey(freeze.account(), asset.name());
+        call.require(
+                AssetBook.isIssuer(asset, call)
+                        || coins.account(key).frozenBy().orElse(actor).equals(actor),
+                LedgerStatus.ACCOUNT_FROZEN,
+                LedgerReason.FROZEN_BY_ANOTHER.with());
+        coins.requireCreditor(key.holder(), call);
+        coins.freeze(key, Optional.of(actor).filter(unused -> freeze.isFrozen()), call);
+    }
+
+    Payment pay(Debit debit, Money.Pay pay, Invocation call) {
+        if (pay.amount() > 0) {
+            CoinBook.admitPayee(pay.to(), call);
+        }
+        Order order =
+                new Order(kindOf(call), debit.account, pay.to(), pay.reference().orElse(""));
+        return payAmount(order, pay.amount(), debit.taker, call);
     }
 
     Payment payOut(Money.Payout payout, Invocation call) {
-        ClientId payee = payout.payee();
         if (payout.amount() > 0) {
-            coins.requireCreditor(payee, call);
+            coins.requireCreditor(payout.payee(), call);
         }
-        return settle(
-                new CoinBook.Order(Kind.PAID, ownAccount(call), payee, payout.reference()), payout.amount(), call);
+        Order order = new Order(Kind.PAID, ownAccount(payout, call), payout.payee(), payout.reference());
+        return call.withoutQuota(() -> payAmount(order, payout.amount(), Optional.empty(), call));
     }
 
     Payment burn(Money.Burn burn, Invocation call) {
-        return settle(new CoinBook.Order(Kind.RETIRED, ownAccount(call), mint, ""), burn.amount(), call);
+        Supplier<Payment> retire =
+                () -> payAmount(retirement(ownAccount(burn, call)), burn.amount(), Optional.empty(), call);
+        return call.caller().isPresent() ? call.withoutQuota(retire) : retire.get();
     }
 
-    private Payment settle(CoinBook.Order order, long amount, Invocation call) {
-        return call.withoutQuota(() -> payAmount(order, amount, call));
-    }
-
-    private Payment payAmount(CoinBook.Order order, long amount, Invocation call) {
-        return amount == 0 && call.caller().isPresent()
-                ? order.payment(0, hops.now(call), 0)
-                : coins.post(
-                                call,
-                                posting -> posting.pay(
-                                        order,
-                                        amount,
-                                        posting.account(order.from()).covering(amount, call.mayView(order.from()))))
-                        .payment();
+    private Payment payAmount(Order order, long amount, Optional<ClientId> taker, Invocation call) {
+        if (amount == 0 && call.caller().isPresent()) {
+            return order.payment(0, hops.now(call), 0);
+        }
+        return coins.post(call, posting -> {
+            taker.ifPresent(posting::passFreezeOf);
+            boolean showsBalance = call.mayView(order.from().holder());
+            return posting.pay(order, amount, posting.account(order.from()).covering(amount, showsBalance))
+                    .payment();
+        });
     }
 
     /** A key may have been paid before it became a party's new key. That party can transfer the coins of that account. */
     List<Payment> transfer(Transfer transfer, Invocation call) {
         CoinBook.requireFewAndDistinct(Lists.transform(transfer.spends(), Spend::coin));
-        transfer.spends().forEach(spend -> coins.admitPayee(spend.receiver(), call));
+        transfer.spends().forEach(spend -> CoinBook.admitPayee(spend.receiver(), call));
         ClientId payer = coins.find(transfer.spends().get(0).coin())
-                .map(CoinBook.Holding::holder)
+                .map(held -> held.account().holder())
                 .filter(holder -> call.clientOf(ClientKey.of(holder)).equals(call.client()))
                 .orElse(call.client());
         return coins.post(call, posting -> posting.transfer(kindOf(call), payer, transfer.spends()));
     }
 
     long payCoins(Money.PayCoins pay, Invocation call) {
-        coins.admitPayee(pay.payee(), call);
-        return payNamed(new CoinBook.Order(Kind.PAID, call.client(), pay.payee(), ""), pay.coins(), call)
+        CoinBook.admitPayee(pay.payee(), call);
+        return payNamed(new Order(Kind.PAID, ofClient(pay, call).account, pay.payee(), ""), pay.coins(), call)
                 .amount();
     }
 
-    Payment retire(Retire retire, Invocation call) {
-        return payNamed(new CoinBook.Order(Kind.RETIRED, call.client(), mint, ""), retire.coins(), call);
+    /** A full account gives two coins at least, so that no merge takes the new one. */
+    Coin makeCoin(MakeCoin make, Invocation call) {
+        AccountKey key = ofClient(make, call).account;
+        Account account = coins.account(key);
+        int needed = account.covering(make.amount(), /* showsBalance= */ true).size();
+        int size = account.coins().size();
+        List<Coin> largest = account.coins().subList(size - Math.max(needed, size == Ledger.COINS_MAX ? 2 : 1), size);
+        return coins.post(call, posting -> posting.exchange(key, make.amount(), largest));
     }
 
-    private Payment payNamed(CoinBook.Order order, List<CoinId> ids, Invocation call) {
+    Payment retire(Retire retire, Invocation call) {
+        CoinBook.requireFewAndDistinct(retire.coins());
+        String asset = coins.require(retire.coins().get(0)).account().asset();
+        return payNamed(retirement(new AccountKey(call.client(), asset)), retire.coins(), call);
+    }
+
+    private Order retirement(AccountKey account) {
+        return new Order(Kind.RETIRED, account, assets.require(account.asset()).issuer(), "");
+    }
+
+    private Payment payNamed(Order order, List<CoinId> ids, Invocation call) {
         List<Coin> taken = coins.spendable(order.from(), ids);
         return coins.post(call, posting -> posting.pay(order, Coin.valueOf(taken), taken))
                 .payment();
@@ -114,7 +161,9 @@ final class PaymentCommands {
         return call.caller().isEmpty() ? Kind.SENT : Kind.PAID;
     }
 
-    private static ClientId ownAccount(Invocation call) {
-        return Money.account(call.caller().orElseThrow());
+    private AccountKey ownAccount(Asset.Named<?> request, Invocation call) {
+        return new AccountKey(
+                call.caller().isPresent() ? Money.account(call.caller().getAsInt()) : call.client(),
+                assets.nameOf(request));
     }
 }

@@ -16,8 +16,8 @@ import org.kingcobra.bft.schema.RecordCodec;
  * <p>The receiver collects the coin by sending {@link LedgerCommands.Redeem} before the deadline. If the payer has
  * signed the coin away to someone else, the answer proves a {@link DoubleSpend}.
  *
- * <p>As a payer, create slips through {@link MacClient#reserve}. It reserves a coin of the right value, so that you
- * cannot accidentally promise a coin twice. A replacement of your key voids its slips, so let them be redeemed first.
+ * <p>Nothing is reserved, so a receiver must redeem a slip before it delivers, or demand an escrow. As a payer, use
+ * {@link MacCoin#promise}, and keep enough money for all open slips. A replacement of your key voids its slips.
  *
  * @param signer the key that has signed. Its client is the payer, whose id {@code ClientRequests.ClientOf} returns
  * @param spend the coin and its receiver's id. The signature covers it, so the group refuses a later key here
@@ -27,7 +27,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 public record PaymentSlip(ClientKey signer, Spend spend, long deadlineMicros, ByteString signature) {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra payment slip 1");
 
-    /** Signs a slip without reserving its coin. Prefer {@link BlankSlip#payTo}, which signs only once. */
+    /** Signs a slip. Prefer {@link MacCoin#promise}, which signs only once. */
     public static PaymentSlip sign(Digest group, Identity payer, Spend spend, long deadlineMicros) {
         ClientKey signer = ClientKey.of(payer.id());
         PaymentSlip unsigned = new PaymentSlip(signer, spend, deadlineMicros, ByteString.EMPTY);

@@ -31,7 +31,11 @@ final class StatementBook {
     }
 
     /** Times never decrease, so this is also the order of the payments' numbers. */
-    private record LineKey(ClientId account, Instant time, long payment) {}
+    private record LineKey(ClientId holder, String asset, Instant time, long payment) {
+        LineKey(AccountKey account, Instant time, long payment) {
+            this(account.holder(), account.asset(), time, payment);
+        }
+    }
 
     private record Line(Position previous, long balance) {}
 
@@ -45,7 +49,7 @@ final class StatementBook {
     }
 
     /** Adds the line of a payment whose coins have moved, and returns the account that ends with it. */
-    Account addLine(ClientId key, Account account, Payment payment) {
+    Account addLine(AccountKey key, Account account, Payment payment) {
         lines.put(new LineKey(key, payment.time(), payment.number()), new Line(account.newest(), account.total()));
         return account.at(new Position(account.newest().line + 1, payment.number(), payment.time()));
     }
@@ -55,16 +59,17 @@ final class StatementBook {
     }
 
     Statement statement(StatementOf query, Account account, HopLog hops, AccountAccess access) {
+        AccountKey key = new AccountKey(query.account(), query.assetName());
         Instant from = query.from().orElse(Instant.EPOCH);
         Closing end = query.until()
-                .map(until -> closing(query.account(), account, until, hops))
+                .map(until -> closing(key, account, until, hops))
                 .orElseGet(() -> new Closing(account.newest(), account.total()));
         List<StatementLine> page = new ArrayList<>();
         boolean hasGap = false;
         long last = query.after();
-        for (var entry : after(query.account(), last, hops)
-                .from(new LineKey(query.account(), from, 0))
-                .upTo(new LineKey(query.account(), end.last.time, end.last.payment))
+        for (var entry : after(key, last, hops)
+                .from(new LineKey(key, from, 0))
+                .upTo(new LineKey(key, end.last.time, end.last.payment))
                 .entries()
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .toList()) {
@@ -79,41 +84,45 @@ final class StatementBook {
     }
 
     /** The first line from that time on gives the balance before it, provided that no line lies between them. */
-    Closing closing(ClientId key, Account account, Instant time, HopLog hops) {
+    Closing closing(AccountKey key, Account account, Instant time, HopLog hops) {
         if (account.newest().precedes(0, time)) {
             return new Closing(account.newest(), account.total());
         }
-        return lines.withPrefix(key)
+        return linesOf(key)
                 .from(new LineKey(key, time, 0))
                 .first()
                 .filter(first -> first.getValue().previous.precedes(0, time))
                 .map(first -> new Closing(
                         first.getValue().previous,
                         first.getValue().balance
-                                - hops.require(first.getKey().payment).payment().effectOn(key)))
+                                - hops.require(first.getKey().payment).payment().effectOn(key.holder())))
                 .orElseThrow(() ->
                         new RefusedException(LedgerStatus.BEYOND_RETENTION, LedgerReason.READ_THE_HISTORY.with()));
     }
 
     /** The numbers of an account's stored payments, oldest first. */
-    Stream<Long> numbersAfter(ClientId key, long payment, HopLog hops) {
+    Stream<Long> numbersAfter(AccountKey key, long payment, HopLog hops) {
         return after(key, payment, hops).keys().map(LineKey::payment);
     }
 
     /** The numbers of an account's stored payments, newest first. */
-    Stream<Long> numbersBefore(ClientId key, long payment, HopLog hops) {
+    Stream<Long> numbersBefore(AccountKey key, long payment, HopLog hops) {
         return keyOf(key, payment, hops).stream()
-                .flatMap(end -> lines.withPrefix(key).before(end).reversed().keys())
+                .flatMap(end -> linesOf(key).before(end).reversed().keys())
                 .map(LineKey::payment);
     }
 
-    private MapRange<LineKey, Line> after(ClientId key, long payment, HopLog hops) {
-        MapRange<LineKey, Line> all = lines.withPrefix(key);
+    private MapRange<LineKey, Line> linesOf(AccountKey key) {
+        return lines.withPrefix(key.holder(), key.asset());
+    }
+
+    private MapRange<LineKey, Line> after(AccountKey key, long payment, HopLog hops) {
+        MapRange<LineKey, Line> all = linesOf(key);
         return keyOf(key, payment, hops).map(all::after).orElse(all);
     }
 
     /** The place of any number among an account's lines; empty if it precedes all stored payments. */
-    private static Optional<LineKey> keyOf(ClientId key, long payment, HopLog hops) {
+    private static Optional<LineKey> keyOf(AccountKey key, long payment, HopLog hops) {
         return hops.timeUpTo(payment).map(time -> new LineKey(key, time, payment));
     }
 }

@@ -3,12 +3,12 @@ package org.kingcobra.mac;
 import org.apiguardian.api.API;
 
 /**
- * The ledger's totals, in its unit of value. The minted value always equals the sum of the held, escrowed and retired
+ * The totals of one asset, in its smallest unit. The minted value always equals the sum of the held, escrowed and retired
  * value.
  *
- * @param cap the most value that may be held or escrowed at a time. It is the group setting {@code supplyCap}, or the
+ * @param cap the most value that may be held or escrowed at a time. It is the asset's cap, or the
  *     existing value while that is higher
- * @param minted all value that the mint has issued. Change counts as neither minted nor retired
+ * @param minted all value that the issuer has issued. Change counts as neither minted nor retired
  * @param held the value that participants can spend
  * @param escrowed the value that is locked in escrows
  * @param retired the value that holders have taken out of circulation

@@ -8,26 +8,34 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.typed.Constraints;
 
 /** The handlers of one typed service by name. A name has one handler for each version that changes its rule. */
 final class HandlerTable {
+    /** The condition of a command that always requires the authority's approval. */
+    static final BiPredicate<Object, Invocation> ALWAYS = (command, call) -> true;
+
     /** The function gets an {@link Invocation}, unless it answers a query. */
     record Handler(
             Declaration declaration,
             BiFunction<Object, Requester, ?> function,
-            boolean isGoverned,
+            Optional<BiPredicate<Object, Invocation>> needsApproval,
             Constraints constraints) {
         /** The service itself makes the values of its timers, so they are not validated. */
-        Handler(Declaration declaration, BiFunction<Object, Requester, ?> function, boolean isGoverned) {
+        Handler(
+                Declaration declaration,
+                BiFunction<Object, Requester, ?> function,
+                Optional<BiPredicate<Object, Invocation>> needsApproval) {
             this(
                     declaration,
                     function,
-                    isGoverned,
+                    needsApproval,
                     declaration.kind() == Declaration.Kind.TIMER
                             ? Constraints.NONE
                             : Constraints.of(declaration.type()));
