@@ -66,8 +66,8 @@ public final class MacCoin {
     }
 
     /**
-     * Signs a slip for the coin, and uses up the handle. Until the slip is redeemed or has expired, do not name the coin in another
-     * payment, and keep at least its value: the receiver could otherwise prove a double spend.
+     * Signs a slip for the coin, and uses up the handle. Take the coin from {@link MacClient#coin}, so that nothing else names it.
+     * Until the slip is redeemed or has expired, keep at least its value: the receiver could otherwise prove a double spend.
      *
      * @param payer the identity of this client
      * @param deadlineMicros agreed time at which the slip expires

@@ -135,8 +135,10 @@ class BookkeepingTest {
 
         assertEquals(
                 List.of(
-                        new EscrowState(own, CAROL.id(), EVE.id(), 9, Optional.of(""), Optional.of(ONE_O_CLOCK)),
-                        new EscrowState(held, CAROL.id(), EVE.id(), 5, Optional.of("room 7"), Optional.empty())),
+                        new EscrowState(
+                                own, CAROL.id(), EVE.id(), 9, Optional.of(""), Optional.of(ONE_O_CLOCK), Asset.FIRST),
+                        new EscrowState(
+                                held, CAROL.id(), EVE.id(), 5, Optional.of("room 7"), Optional.empty(), Asset.FIRST)),
                 cast.call(CAROL, new EscrowsOfAccount(CAROL.id())));
         Optional<EscrowId> lastOfPage = Optional.of(new EscrowId(SHOP, LedgerQueries.PAGE_PAYMENTS));
         assertEquals(

@@ -9,7 +9,6 @@ import static org.kingcobra.mac.Cast.spend;
 import static org.kingcobra.mac.Cast.transfer;
 import static org.kingcobra.mac.Trades.DEADLINE;
 import static org.kingcobra.mac.Trades.TEA;
-import static org.kingcobra.mac.Trades.issuing;
 import static org.kingcobra.mac.Trades.paying;
 import static org.kingcobra.mac.Trades.terms;
 
@@ -25,21 +24,24 @@ import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientKey;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.ChangeAsset;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
+import org.kingcobra.mac.LedgerCommands.MakeCoin;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.AssetsOf;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.HeldByKey;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
@@ -58,11 +60,16 @@ class DecoderProperties {
             new RefundEscrows(Cast.SHOP, 1, 2),
             new EscrowsOf(Ledger.TAG, 1),
             new Retire(List.of(new CoinId(1))),
-            new OutcomeOf(terms(paying(BOB, spend(3, 0, ALICE), 100), issuing(TEA, BOB, "", 1))),
+            new OutcomeOf(terms(paying(BOB, spend(3, 0, ALICE), 100), paying(ALICE, spend(1, 0, BOB), 10))),
             new Redeem(PaymentSlip.sign(ServiceHarness.groupId(), BOB, spend(3, 0, ALICE), DEADLINE)),
             new Pay(BOB.id(), 3, "tea"),
-            new ReceiptsOf(BOB.id(), Digest.ZERO),
-            new HeldByKey(ClientKey.of(BOB.id()), Digest.ZERO),
+            new DefineAsset(TEA, BOB.id()),
+            new ChangeAsset(TEA, Optional.of(ALICE.id()), Optional.of(5L)),
+            new MintAmount(3, BOB.id()).in(TEA),
+            new Money.Freeze(BOB.id(), true),
+            new MakeCoin(3, Optional.empty()),
+            new AssetsOf(BOB.id(), Optional.of(TEA)),
+            new HeldByKey(ClientKey.of(BOB.id())),
             new HopsAfter(1),
             new HoldersOf(List.of(new CoinId(3))),
             new TrailOf(new CoinId(3), 2),

@@ -33,8 +33,6 @@ import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.Money.Hold;
 import org.kingcobra.mac.Money.Pay;
-import org.kingcobra.mac.Money.Refund;
-import org.kingcobra.mac.Money.Release;
 
 class DoubleSpendTest {
     private static final Digest GROUP = ServiceHarness.groupId();
@@ -55,13 +53,6 @@ class DoubleSpendTest {
         assertEquals(ALICE.id(), evidence.accused());
         assertEquals(List.of(new DoubleSpendAttempted(evidence)), cast.heard);
         return evidence;
-    }
-
-    private BlankSlip reserved() {
-        return new MacClient(cast.harness.client(ALICE))
-                .reserve(1, DEADLINE)
-                .join()
-                .orThrow();
     }
 
     @Test
@@ -97,6 +88,7 @@ class DoubleSpendTest {
 
     @Test
     void payingTheReceiverOnlyAPartOfTheCoinConvicts() {
+        cast.done(ALICE, transfer(spend(2, 0, BOB)));
         cast.done(ALICE, new Pay(CAROL.id(), 9, "secret"));
         assertEquals(Optional.empty(), convictAlice().spent().payment().reference());
     }
@@ -167,32 +159,11 @@ class DoubleSpendTest {
     }
 
     @Test
-    void noMergePaymentOrRefundTakesAReservedCoin() {
-        PaymentSlip slip = reserved().payTo(CAROL.id(), ALICE);
-        cast.done(MINT, new Mint(2, 32, ALICE.id()));
-        cast.done(ALICE, new Pay(BOB.id(), 83));
-        cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, transfer(slip.spend()));
-        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Refund(new EscrowId(Ledger.TAG, 1)));
-        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Release(new EscrowId(Ledger.TAG, 1)));
-        cast.refused(LedgerStatus.NOT_THE_OWNER, CAROL, redeem(BOB, slip.spend()));
-        assertTrue(cast.done(CAROL, new Redeem(slip)).isPaid());
-        cast.assertBalances(0, 183, 1);
-    }
-
-    @Test
-    void aSlipCannotTakeACoinOutOfAnotherEscrow() {
+    void aSlipCannotTakeACoinOutOfAnEscrow() {
         cast.viaShop(ALICE, new Hold(ALICE.id(), 10));
         cast.refused(LedgerStatus.COIN_IN_ESCROW, CAROL, REDEEM);
         Coin forBob = cast.done(ALICE, new OpenEscrow(BOB.id(), 10, DEADLINE)).coin();
         cast.refused(LedgerStatus.COIN_IN_ESCROW, CAROL, redeem(ALICE, forBob.to(CAROL.id())));
-    }
-
-    @Test
-    void aReservedCoinComesBackAtTheDeadlineAndMayBeSpentThen() {
-        PaymentSlip slip = reserved().payTo(CAROL.id(), ALICE);
-        cast.harness.advanceTo(DEADLINE);
-        cast.done(ALICE, new Pay(BOB.id(), 20));
-        cast.refused(LedgerStatus.DEADLINE_PASSED, CAROL, new Redeem(slip));
     }
 
     @Test
@@ -202,10 +173,30 @@ class DoubleSpendTest {
     }
 
     @Test
-    void aBlankSlipIsSignedOnceAndMayGoToItsPayer() {
-        BlankSlip blank = reserved();
-        cast.done(ALICE, new Redeem(blank.payTo(ALICE.id(), ALICE)));
-        assertThrows(IllegalStateException.class, () -> blank.payTo(BOB.id(), ALICE));
-        cast.assertBalances(20, 100, 0);
+    void aPayerThatKeepsThePromisedValueIsNotAccusedOfTheLedgersChoice() {
+        cast.done(ALICE, new Pay(BOB.id(), 10));
+        cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, REDEEM);
+        assertEquals(List.of(), cast.heard);
+    }
+
+    @Test
+    void aCoinIsPromisedOnceAndLaterCoinsLeaveItAlone() {
+        MacClient bob = new MacClient(cast.harness.client(BOB));
+        MacCoin coin = bob.coin(7).join().orThrow();
+        PaymentSlip first = coin.promise(CAROL.id(), BOB, DEADLINE);
+        assertThrows(IllegalStateException.class, () -> coin.promise(ALICE.id(), BOB, DEADLINE));
+        PaymentSlip second = bob.coin(7).join().orThrow().promise(CAROL.id(), BOB, DEADLINE);
+
+        List.of(first, second).forEach(slip -> cast.done(CAROL, new Redeem(slip)));
+
+        cast.assertBalances(20, 86, 14);
+    }
+
+    @Test
+    void noMergeTakesANewCoinFromAFullAccount() {
+        cast.done(MINT, new Mint(100, Ledger.COINS_MAX - 1, BOB.id()));
+        MacCoin coin = new MacClient(cast.harness.client(BOB)).coin(1).join().orThrow();
+        assertTrue(cast.done(CAROL, new Redeem(coin.promise(CAROL.id(), BOB, DEADLINE)))
+                .isPaid());
     }
 }

@@ -66,7 +66,7 @@ class EscrowTest {
         cast.refused(LedgerStatus.ESCROW_UNKNOWN, BOB, new Release(id));
         cast.harness.advance(HOUR);
         cast.assertBalances(20, 63, 37);
-        assertEquals(List.of(new EscrowReleased(id, BOB.id(), CAROL.id(), 37)), cast.heard);
+        assertEquals(List.of(new EscrowReleased(id, BOB.id(), CAROL.id(), 37, Asset.FIRST)), cast.heard);
     }
 
     @Test
@@ -163,7 +163,7 @@ class EscrowTest {
         EscrowId id = held();
         cast.viaShop(BOB, new ReleasePart(id, CAROL.id(), 7));
         assertEquals(
-                List.of(new EscrowState(id, BOB.id(), CAROL.id(), 30, Optional.empty(), Optional.empty())),
+                List.of(new EscrowState(id, BOB.id(), CAROL.id(), 30, Optional.empty(), Optional.empty(), Asset.FIRST)),
                 cast.call(MINT, new EscrowsOf(SHOP, 0)).escrows());
         cast.refused(LedgerStatus.NOT_THE_MINT, BOB, new RefundEscrows(SHOP, 1, 1));
         cast.done(MINT, new RefundEscrows(SHOP, 1, 1));

@@ -26,8 +26,8 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
-import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
@@ -81,22 +81,8 @@ class KeyReplacementTest {
         Identity next = cast.replaceKey(ALICE);
         cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, slip(ALICE, spend(1, 0, CAROL)));
         cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, slip(ALICE, spend(2, 0, CAROL)));
-        Coin reserved =
-                cast.done(next, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
-        cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, slip(ALICE, reserved.to(CAROL.id())));
+        assertTrue(cast.done(CAROL, slip(next, spend(2, 0, CAROL))).isPaid());
         assertEquals(List.of(), cast.heard);
-    }
-
-    @Test
-    void onlyTheNewKeySpendsACoinThatTheOldKeyHasReserved() {
-        Coin reserved =
-                cast.done(ALICE, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
-        Identity next = cast.replaceKey(ALICE);
-
-        cast.refused(LedgerStatus.SIGNER_REVOKED, BOB, slip(ALICE, reserved.to(BOB.id())));
-        assertTrue(cast.done(cast.replaceKey(CAROL), slip(next, reserved.to(CAROL.id())))
-                .isPaid());
-        cast.assertBalances(10, 100, 10);
     }
 
     @Test
@@ -108,7 +94,7 @@ class KeyReplacementTest {
         cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, new Commit(old));
         assertEquals(Outcome.ABORTED, cast.call(CAROL, new OutcomeOf(old)));
         assertEquals(List.of(), old.missingSigners());
-        Part forged = new Part(ALICE.id(), ClientKey.of(CAROL.id()), "", DEADLINE, part.payments(), List.of());
+        Part forged = new Part(ALICE.id(), ClientKey.of(CAROL.id()), "", DEADLINE, part.payments());
         cast.refused(
                 LedgerStatus.SIGNER_REVOKED,
                 CAROL,
@@ -133,18 +119,6 @@ class KeyReplacementTest {
     }
 
     @Test
-    void theOldKeyCannotFrameItsClientWithACoinThatItHadReserved() {
-        Coin reserved =
-                cast.done(ALICE, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
-        cast.done(CAROL, slip(ALICE, reserved.to(CAROL.id())));
-        cast.replaceKey(ALICE);
-
-        cast.refused(LedgerStatus.SIGNER_REVOKED, BOB, slip(ALICE, reserved.to(BOB.id())));
-        cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, slip(ALICE, reserved.to(CAROL.id())));
-        assertEquals(List.of(), cast.heard);
-    }
-
-    @Test
     void aKeyThatHasReceivedCoinsCannotBecomeAnotherClientsKey() {
         cast.done(BOB, new Pay(CAROL.id(), 5));
 
@@ -154,24 +128,24 @@ class KeyReplacementTest {
     }
 
     @Test
-    void aKeyThatHoldsAGoodsReceiptCannotBecomeAnotherClientsKey() {
-        cast.done(ALICE, new Commit(Trades.signed(Trades.issuing(Trades.TEA, CAROL, "", 1))));
+    void aKeyThatHoldsAFurtherAssetCannotBecomeAnotherClientsKey() {
+        cast.done(MINT, new DefineAsset(Trades.TEA, ALICE.id()));
+        cast.done(ALICE, new MintAmount(1, CAROL.id()).in(Trades.TEA));
 
         cast.refused(CoreStatus.PERMIT_REFUSED, ALICE, ReplaceKey.signedBy(CAROL, GROUP, ALICE.id()));
     }
 
     @Test
-    void aRecoveryVoidsTheSlipsOfAllFormerKeysAndFreesTheirCoins() {
+    void aRecoveryVoidsTheSlipsOfAllFormerKeys() {
         Cast parties = Cast.ofParties(Cast.CONFIGURATION);
         Digest group = parties.harness.client(ALICE).groupId();
         BiFunction<Identity, Spend, Redeem> slip =
                 (key, spend) -> new Redeem(PaymentSlip.sign(group, key, spend, DEADLINE));
         parties.call(ALICE, PermitClient.signedBy(CAROL, group, "alice", KeyRecovery.BY_PARTY));
         parties.fund(CAROL, 20);
-        Coin open =
-                parties.done(CAROL, new OpenEscrow(CAROL.id(), 10, DEADLINE)).coin();
-        Coin spent =
-                parties.done(CAROL, new OpenEscrow(CAROL.id(), 10, DEADLINE)).coin();
+        parties.fund(CAROL, 10);
+        Coin open = parties.ledger().holdings(CAROL.id()).get(0);
+        Coin spent = parties.ledger().holdings(CAROL.id()).get(1);
         parties.done(ALICE, slip.apply(CAROL, spent.to(ALICE.id())));
         parties.replaceKey(CAROL);
         Identity next = ServiceHarness.identity("recovered");

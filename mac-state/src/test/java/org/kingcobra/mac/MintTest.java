@@ -75,7 +75,7 @@ class MintTest {
         cast.done(BOB, new Pay(CAROL.id(), 1));
         for (CoinId coin : List.of(new CoinId(1), new CoinId(3))) {
             assertEquals(
-                    List.of(new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED)),
+                    List.of(new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED, Optional.empty())),
                     cast.call(MINT, new HoldersOf(List.of(coin))));
             cast.refused(LedgerStatus.SERIAL_ALREADY_MINTED, MINT, new Mint(10, 1, BOB.id(), coin.serial()));
             cast.refused(LedgerStatus.COIN_RETIRED, ALICE, new Retire(List.of(coin)));

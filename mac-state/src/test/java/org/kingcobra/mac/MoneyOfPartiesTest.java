@@ -34,7 +34,6 @@ import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
@@ -47,7 +46,7 @@ import org.kingcobra.mac.LedgerQueries.HeldByKey;
 
 /** Coins survive a change of keys, and no rival or service takes them. */
 class MoneyOfPartiesTest {
-    private static final HeldByKey HELD_BY_CAROL = new HeldByKey(ClientKey.of(CAROL.id()), Digest.ZERO);
+    private static final HeldByKey HELD_BY_CAROL = new HeldByKey(ClientKey.of(CAROL.id()));
     private static final int TAG = 20;
     private static final Identity CLERK = ServiceHarness.identity("clerk");
 
@@ -171,11 +170,7 @@ class MoneyOfPartiesTest {
     }
 
     @Test
-    void aRevokedKeySignsAwayOnlyTheCoinsThatItHasReserved() {
-        Spend reserved = group.client(CLERK)
-                .call(new OpenEscrow(CLERK.id(), 10, Trades.DEADLINE))
-                .coin()
-                .to(bolt.id());
+    void aRevokedKeySignsNothingAway() {
         Spend free = new Spend(new CoinId(3), 0, bolt.id());
         ofCedar.revoke(CLERK.id());
 
@@ -188,8 +183,6 @@ class MoneyOfPartiesTest {
                 bolt,
                 new Commit(JointTransaction.of(bolt.groupId(), List.of(Trades.paying(CLERK, free, 10)))
                         .signUnchecked(CLERK)));
-        assertTrue(bolt.call(new Redeem(PaymentSlip.sign(bolt.groupId(), CLERK, reserved, Trades.DEADLINE)))
-                .isPaid());
     }
 
     @Test
@@ -209,11 +202,7 @@ class MoneyOfPartiesTest {
 
         assertRefused(CoreStatus.CLIENT_NOT_PERMITTED, old, mint);
         next.call(mint);
-        PaymentSlip slip = new MacClient(next)
-                .reserve(20, Trades.DEADLINE)
-                .join()
-                .orThrow()
-                .payTo(CLERK.id(), key);
+        PaymentSlip slip = new MacClient(next).coin(20).join().orThrow().promise(CLERK.id(), key, Trades.DEADLINE);
         assertTrue(owned.client(CLERK).call(new Redeem(slip)).isPaid());
     }
 
@@ -236,7 +225,7 @@ class MoneyOfPartiesTest {
         renewBob(cast, BOB, CAROL);
         renewBob(cast, CAROL, third);
         new GroupAuthority(cast.harness.client(third)).permit(CLERK);
-        Coin coin = cast.call(third, HELD_BY_CAROL).coins().get(0);
+        Coin coin = cast.call(third, HELD_BY_CAROL).get(0);
 
         cast.refused(CoreStatus.NOT_A_READER, ALICE, HELD_BY_CAROL);
         cast.refused(LedgerStatus.NOT_THE_OWNER, ALICE, transfer(coin.to(ALICE.id())));
@@ -246,27 +235,7 @@ class MoneyOfPartiesTest {
         cast.done(third, transfer(coin.to(BOB.id())));
         cast.done(third, new Money.Release(owed));
         cast.assertBalances(5, 25, 25); // The third id is a key of Bob now.
-        assertEquals(List.of(), cast.call(third, HELD_BY_CAROL).coins());
-    }
-
-    @Test
-    void onlyAPartyHandsOverAGoodsReceiptOfItsLaterKey() {
-        Cast cast = Cast.ofPartiesServingAll(Cast.CONFIGURATION);
-        Digest id = cast.harness.client(BOB).groupId();
-        JointTransaction gift = JointTransaction.of(id, List.of(Trades.issuing(Trades.TEA, CAROL, "", 1)));
-        cast.done(ALICE, new Commit(gift.signUnchecked(ALICE)));
-        renewBob(cast, BOB, CAROL);
-        GoodsReceipt tea = cast.call(CAROL, HELD_BY_CAROL).receipts().receipts().get(0);
-
-        JointTransaction theft = JointTransaction.of(
-                id, List.of(Trades.handing(new GoodsReceipt(tea.id(), tea.goods(), MINT.id(), 0), MINT)));
-        cast.refused(LedgerStatus.NOT_AS_DESCRIBED, MINT, new Commit(theft.signUnchecked(MINT)));
-        MacClient bob = new MacClient(cast.harness.client(CAROL));
-        MacTransaction own = bob.transaction().handOver(tea, BOB.id());
-        cast.done(CAROL, new Commit(own.sign(own.propose("", Trades.DEADLINE), CAROL)));
-        assertEquals(
-                List.of(new GoodsReceipt(tea.id(), Trades.TEA, BOB.id(), 1)),
-                bob.receipts().join().orThrow());
+        assertEquals(List.of(), cast.call(third, HELD_BY_CAROL));
     }
 
     @Test

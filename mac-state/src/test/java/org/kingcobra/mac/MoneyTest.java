@@ -182,7 +182,6 @@ class MoneyTest {
                 new HoldFor(ALICE.id(), hold),
                 new PayFor(ALICE.id(), new Pay(BOB.id(), 1)),
                 new Payout(BOB.id(), 1),
-                new Burn(1),
                 new ReleasePart(new EscrowId(SHOP, 1), BOB.id(), 1))) {
             cast.refused(LedgerStatus.ONLY_FOR_SERVICES, BOB, command);
             ByteString payload = NamedRequest.payloadOf(command);

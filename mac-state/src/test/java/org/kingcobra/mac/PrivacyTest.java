@@ -23,7 +23,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Retire;
@@ -35,7 +34,6 @@ import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
@@ -48,11 +46,11 @@ import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.Validity;
 import org.kingcobra.mac.exchange.Stock;
 
-/** Carol and Dan are clients of the party Alice, and Eve of the party Bob. The mint is a third party. */
+/** Carol and Dan are clients of the party Alice, and Eve of the party Bob. The mint is a third party, and reads the accounts of its asset. */
 class PrivacyTest {
     private static final Identity DAN = ServiceHarness.identity("dan");
     private static final Identity EVE = ServiceHarness.identity("eve");
-    private static final List<Identity> OUTSIDERS = List.of(DAN, EVE, BOB, MINT);
+    private static final List<Identity> OUTSIDERS = List.of(DAN, EVE, BOB);
 
     private final Cast cast = Cast.ofParties(CONFIGURATION);
 
@@ -66,7 +64,7 @@ class PrivacyTest {
     }
 
     @Test
-    void anAccountIsVisibleOnlyToItsHolderItsPartyAndServices() {
+    void anAccountIsVisibleOnlyToItsHolderItsPartyItsIssuerAndServices() {
         CoinId coin = new CoinId(1);
         for (Query<?> query : List.<Query<?>>of(
                 new BalancesOf(List.of(CAROL.id())),
@@ -78,7 +76,6 @@ class PrivacyTest {
                 new HoldersOf(List.of(coin)),
                 new TrailOf(coin, 0),
                 new TrailOf(coin, 2),
-                new ReceiptsOf(CAROL.id(), Digest.ZERO),
                 new SharesOf("A", CAROL.id()))) {
             cast.call(CAROL, query);
             cast.call(ALICE, query);

@@ -14,8 +14,6 @@ import static org.kingcobra.mac.Cast.SHOP;
 import static org.kingcobra.mac.Cast.key;
 import static org.kingcobra.mac.Cast.transfer;
 import static org.kingcobra.mac.Trades.DEADLINE;
-import static org.kingcobra.mac.Trades.RICE;
-import static org.kingcobra.mac.Trades.issuing;
 
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +33,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Cast.Run;
-import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
@@ -92,12 +90,10 @@ class StorageTest {
         cast.repeat(BOB, 3, (call, i) -> call.call(new Hold(CAROL.id(), 100)));
         cast.done(BOB, new Pay(Money.account(SHOP), 20));
         EscrowId own = cast.done(BOB, new OpenEscrow(ALICE.id(), 7, DEADLINE)).escrow();
-        Spend reserved =
-                cast.done(BOB, new OpenEscrow(BOB.id(), 3, DEADLINE)).coin().to(ALICE.id());
         cast.storage().limitTo(1);
 
         cast.done(BOB, new Release(own));
-        cast.done(ALICE, new Redeem(PaymentSlip.sign(cast.harness.client(BOB).groupId(), BOB, reserved, DEADLINE)));
+
         cast.viaShop(BOB, new ReleasePart(new EscrowId(SHOP, 1), key(-1), 1));
         assertEquals(99, cast.viaShop(BOB, new Release(new EscrowId(SHOP, 1))));
         assertEquals(100, cast.viaShop(BOB, new Refund(new EscrowId(SHOP, 2))));
@@ -107,7 +103,7 @@ class StorageTest {
         cast.viaShop(BOB, new Pay(ALICE.id(), 0));
         cast.done(BOB, cast.script(call -> call.withoutQuota(() -> call.call(new Pay(ALICE.id(), 1)))));
 
-        cast.assertBalances(10_011, 10_000 - 131, 99);
+        cast.assertBalances(10_008, 10_000 - 128, 99);
     }
 
     @Test
@@ -148,18 +144,15 @@ class StorageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"payments", "accounts", "escrows", "empty holds", "receipts"})
+    @ValueSource(strings = {"payments", "accounts", "escrows", "empty holds", "assets"})
     void newEntriesEndInARefusalThatSparesOtherParties(String entries) {
-        Digest group = cast.harness.client(BOB).groupId();
         fillQuota(i -> {
             return switch (entries) {
                 case "payments" -> new Pay(BOB.id(), 1);
                 case "accounts" -> new Pay(key(i), 1);
                 case "escrows" -> new OpenEscrow(ALICE.id(), 1, DEADLINE);
                 case "empty holds" -> cast.script(call -> call.call(new Hold(ALICE.id(), 0)));
-                default ->
-                    new Commit(JointTransaction.of(group, List.of(issuing(RICE, ALICE, "lot " + i, 2)))
-                            .signUnchecked(BOB));
+                default -> new DefineAsset("bob:lot" + i, BOB.id());
             };
         });
         cast.viaShop(ALICE, new Hold(CAROL.id(), 1));
@@ -196,7 +189,7 @@ class StorageTest {
         cast.decide(authority -> authority.expel("bob", OptionalInt.empty(), /* mayLowerF= */ false));
 
         GroupAuthority alice = new GroupAuthority(cast.harness.client(ALICE));
-        for (String map : List.of("payments", "coins", "accounts", "escrows", "lines", "receipts", "transactions")) {
+        for (String map : List.of("payments", "coins", "accounts", "escrows", "lines", "assets", "transactions")) {
             assertTrue(assertThrows(RefusedException.class, () -> alice.freeStorage("bob", Ledger.NAME, map))
                     .is(CoreStatus.RECONFIGURATION_REFUSED));
         }

@@ -12,7 +12,6 @@ import static org.kingcobra.mac.Cast.transfer;
 import static org.kingcobra.mac.Trades.DEADLINE;
 
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
@@ -22,7 +21,6 @@ import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -44,15 +42,11 @@ class UnknownPayeeTest {
 
     private void assertNoJointTransactionReaches(ClientId payee, Coin coin) {
         Digest group = cast.harness.client(ALICE).groupId();
-        Delivery tea = new Delivery(Trades.TEA, payee, Optional.empty(), 0);
-        for (Part part : List.of(
-                Trades.paying(ALICE, coin.to(payee), 10),
-                new Part(ALICE.id(), "", DEADLINE, List.of(), List.of(tea)))) {
-            cast.refused(
-                    LedgerStatus.PAYEE_UNKNOWN,
-                    BOB,
-                    new Commit(JointTransaction.of(group, List.of(part)).signUnchecked(ALICE)));
-        }
+        Part part = Trades.paying(ALICE, coin.to(payee), 10);
+        cast.refused(
+                LedgerStatus.PAYEE_UNKNOWN,
+                BOB,
+                new Commit(JointTransaction.of(group, List.of(part)).signUnchecked(ALICE)));
     }
 
     private void assertNothingReaches(ClientId payee) {

@@ -1,0 +1,206 @@
+package org.kingcobra.mac;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.Cast.ALICE;
+import static org.kingcobra.mac.Cast.BOB;
+import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.CONFIGURATION;
+import static org.kingcobra.mac.Cast.HOUR;
+import static org.kingcobra.mac.Cast.MINT;
+import static org.kingcobra.mac.Cast.SHOP;
+import static org.kingcobra.mac.Trades.DEADLINE;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.Balance;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.Money.Burn;
+import org.kingcobra.mac.Money.Freeze;
+import org.kingcobra.mac.Money.Hold;
+import org.kingcobra.mac.Money.HoldCoins;
+import org.kingcobra.mac.Money.HoldFor;
+import org.kingcobra.mac.Money.Pay;
+import org.kingcobra.mac.Money.PayCoins;
+import org.kingcobra.mac.Money.PayFor;
+import org.kingcobra.mac.Money.Refund;
+import org.kingcobra.mac.Money.Release;
+import org.kingcobra.mac.Money.ReleasePart;
+
+/** Carol is a client of the party Alice. The shop has a grant. */
+class FreezeTest {
+    private static final Freeze FREEZE = new Freeze(CAROL.id(), true);
+    private static final Freeze LIFT = new Freeze(CAROL.id(), false);
+    private static final PayFor TAKE = new PayFor(CAROL.id(), new Pay(BOB.id(), 10, "fraud"));
+
+    private final Cast cast = Cast.ofParties(CONFIGURATION.withGrant(SHOP));
+    private final GroupAuthority bank = new GroupAuthority(cast.harness.client(ALICE));
+
+    @BeforeEach
+    void fundCarol() {
+        bank.permit(CAROL);
+        cast.fund(CAROL, 100);
+        cast.fund(BOB, 100);
+    }
+
+    private Balance balance() {
+        return cast.call(ALICE, new BalancesOf(List.of(CAROL.id()))).get(0);
+    }
+
+    @Test
+    void noRequestOfAFrozenHolderLowersItsFreeValue() {
+        Digest group = cast.harness.client(CAROL).groupId();
+        Coin coin = cast.ledger().holdings(CAROL.id()).get(0);
+        cast.viaShop(BOB, FREEZE);
+
+        for (Request<?> request : List.<Request<?>>of(
+                new Pay(BOB.id(), 1),
+                Cast.transfer(coin.to(BOB.id())),
+                new Retire(List.of(coin.id())),
+                new Burn(1),
+                new OpenEscrow(CAROL.id(), 1, DEADLINE),
+                new Commit(JointTransaction.of(group, List.of(Trades.paying(CAROL, coin.to(BOB.id()), 100)))
+                        .signUnchecked(CAROL)))) {
+            cast.refused(LedgerStatus.ACCOUNT_FROZEN, CAROL, request);
+        }
+        for (Request<?> request : List.<Request<?>>of(
+                new Pay(BOB.id(), 1),
+                new PayCoins(BOB.id(), List.of(coin.id())),
+                new Hold(BOB.id(), 1),
+                new HoldCoins(BOB.id(), List.of(coin.id())))) {
+            cast.refusedViaShop(LedgerStatus.ACCOUNT_FROZEN, CAROL, request);
+        }
+        cast.refused(
+                LedgerStatus.ACCOUNT_FROZEN,
+                BOB,
+                new Redeem(PaymentSlip.sign(group, CAROL, coin.to(BOB.id()), DEADLINE)));
+        cast.refused(LedgerStatus.NOT_THE_MINT, CAROL, LIFT);
+        cast.refused(LedgerStatus.ONLY_FOR_SERVICES, CAROL, TAKE);
+        cast.refused(LedgerStatus.ACCOUNT_FROZEN, cast.replaceKey(CAROL), new Pay(BOB.id(), 1));
+        assertEquals(new Balance(100, 0, true), balance());
+    }
+
+    @Test
+    void moneyComesInAndEarlierEscrowsSettle() {
+        EscrowId held = cast.viaShop(CAROL, new Hold(BOB.id(), 20)).escrow();
+        EscrowId own = cast.done(CAROL, new OpenEscrow(BOB.id(), 5, DEADLINE)).escrow();
+        cast.done(MINT, FREEZE);
+
+        cast.done(BOB, new Pay(CAROL.id(), 1));
+        cast.viaShop(BOB, new ReleasePart(held, BOB.id(), 15));
+        cast.viaShop(BOB, new Refund(held));
+        cast.done(CAROL, new Release(own));
+
+        assertEquals(new Balance(81, 0, true), balance());
+    }
+
+    @Test
+    void onlyTheOneThatHasFrozenTakesMoneyAndTheIssuerOverrulesAService() {
+        cast.refused(LedgerStatus.ONLY_FOR_SERVICES, MINT, TAKE);
+        cast.viaShop(BOB, FREEZE);
+        cast.viaShop(BOB, TAKE);
+        cast.viaShop(BOB, new HoldFor(CAROL.id(), new Hold(BOB.id(), 5)));
+        cast.refused(LedgerStatus.ONLY_FOR_SERVICES, MINT, TAKE);
+
+        cast.done(MINT, FREEZE);
+        List.<Request<?>>of(TAKE, FREEZE, LIFT)
+                .forEach(request -> cast.refusedViaShop(LedgerStatus.ACCOUNT_FROZEN, BOB, request));
+        cast.done(MINT, TAKE);
+
+        cast.done(MINT, LIFT);
+        cast.viaShop(BOB, FREEZE);
+        cast.done(MINT, LIFT);
+        cast.done(CAROL, new Pay(BOB.id(), 1));
+        assertEquals(new Balance(74, 5), balance());
+    }
+
+    @Test
+    void aFreezeHoldsForOneAssetAndNeedsNoRoom() {
+        cast.done(MINT, new DefineAsset("GO", BOB.id()));
+        cast.done(BOB, FREEZE.in("GO"));
+        cast.done(CAROL, new Pay(BOB.id(), 1));
+        cast.storage().limitTo(1);
+        cast.done(MINT, FREEZE);
+    }
+
+    @Test
+    void aStandingOrderWaitsWhileItsPayerIsRevokedOrFrozen() {
+        Cast.Run order = cast.script(call -> call.call(new Pay(BOB.id(), 10)));
+        cast.done(CAROL, cast.script(call -> call.after(HOUR, order)));
+        EscrowId held = cast.viaShop(CAROL, new Hold(BOB.id(), 20)).escrow();
+        cast.viaShop(BOB, FREEZE);
+        bank.revoke(CAROL.id());
+        cast.refusedViaShop(LedgerStatus.PAYER_REVOKED, BOB, TAKE);
+        cast.viaShop(BOB, new Release(held));
+        cast.harness.advance(Duration.ofDays(1));
+        bank.permit(CAROL);
+        cast.harness.advance(Duration.ofDays(1));
+        assertEquals(80, balance().value());
+
+        cast.viaShop(BOB, LIFT);
+        cast.harness.advance(Duration.ofDays(1));
+
+        assertEquals(70, balance().value());
+    }
+
+    @Test
+    void aBlockStopsAStandingOrder() {
+        Cast.Run order = cast.script(call -> call.call(new Pay(BOB.id(), 10)));
+        cast.done(CAROL, cast.script(call -> call.every(HOUR, order)));
+        bank.revoke(CAROL.id());
+        cast.harness.advance(Duration.ofDays(1));
+        assertEquals(100, balance().value());
+    }
+
+    @Test
+    void aSalaryIsRepeatedUnderItsRequestId() {
+        ServiceHarness group = ServiceHarness.ofParties(
+                List.of("mint"), 1, Ledger.mount(CONFIGURATION), IdempotencyService.mount(Map.of()));
+        group.advance(HOUR);
+        Client employer = group.client(MINT);
+        GroupAuthority party = new GroupAuthority(employer);
+        party.permit(CAROL);
+        employer.call(new MintAmount(50, employer.id()));
+        party.revoke(CAROL.id());
+        Pay salary = new Pay(CAROL.id(), 50);
+        assertTrue(RequestIds.submit(employer, "may", salary).join().is(LedgerStatus.RECEIVER_REVOKED));
+        party.permit(CAROL);
+        assertEquals(50, RequestIds.call(employer, "may", salary).amount());
+    }
+
+    @Test
+    void oneFrozenCustomerDoesNotStopABillingRun() {
+        cast.done(MINT, FREEZE);
+        List<ClientId> unpaid = new ArrayList<>();
+        cast.done(ALICE, cast.script(call -> {
+            for (ClientId customer : List.of(CAROL.id(), BOB.id())) {
+                try {
+                    call.call(new PayFor(customer, new Pay(ALICE.id(), 10)));
+                } catch (RefusedException e) {
+                    unpaid.add(customer);
+                }
+            }
+        }));
+        assertEquals(List.of(CAROL.id()), unpaid);
+        cast.assertBalances(10, 90, 100);
+    }
+}
