@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.admin.ClientRequests.AssignRole;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
@@ -133,6 +135,24 @@ class PrivacyTest {
                 expected,
                 readersOfTrail(
                         new ListDecisions(Long.MAX_VALUE), page -> page.stream().map(PrivacyTest::matterOf)));
+    }
+
+    @Test
+    void aViewerListsTheCasesOfItsParty() {
+        accuse();
+        market.mint(market.client("sam").id(), 1_000);
+        market.client("sam").call(new Accuse(outsider.id(), "a case of the party itself"));
+        for (String party : List.of("ann", "sam", "bob")) {
+            Client viewer = market.client(party + " desk");
+            market.client(party).call(new AssignRole(viewer.id(), Permit.Role.VIEWER));
+            ListCases all = new ListCases(Optional.empty(), 0);
+            assertEquals(market.client(party).call(all), viewer.call(all));
+        }
+        assertEquals(
+                2,
+                market.client("sam desk")
+                        .call(new ListCases(Optional.empty(), 0))
+                        .size());
     }
 
     @Test

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
@@ -28,14 +30,24 @@ public record PartyState(Authority authority, List<PartyUsage> usage, List<OpenP
     public static PartyState read(Client client, Optional<Function<Proposal, String>> describer) {
         GroupAuthority group = new GroupAuthority(client);
         Authority authority = group.configuration().authority().orElseThrow();
-        return authority.includes(client.key())
-                ? new PartyState(
-                        authority,
-                        group.usage(),
-                        group.proposals().stream()
-                                .map(each -> describe(each, describer))
-                                .toList())
-                : new PartyState(authority, List.of(), List.of());
+        List<PartyUsage> usage = usageFor(client);
+        List<Proposal> proposals = usage.isEmpty() ? List.of() : group.proposals();
+        return new PartyState(
+                authority,
+                usage,
+                proposals.stream().map(each -> describe(each, describer)).toList());
+    }
+
+    /** The usage of each party. It is empty unless the client is a party or its viewer. */
+    public static List<PartyUsage> usageFor(Client client) {
+        try {
+            return new GroupAuthority(client).usage();
+        } catch (RefusedException e) {
+            if (!e.is(CoreStatus.NOT_THE_AUTHORITY)) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     private static OpenProposal describe(Proposal proposal, Optional<Function<Proposal, String>> describer) {

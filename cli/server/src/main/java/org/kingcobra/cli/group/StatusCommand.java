@@ -22,7 +22,6 @@ import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.runtime.remote.DecidedBatches;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -38,6 +37,7 @@ import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.PartyState;
 import org.kingcobra.console.ServiceHealth;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -219,8 +219,8 @@ public final class StatusCommand extends Subcommand {
             detections.addReplicas(record);
             String party = config.chain().newest().parties().getOrDefault(client.key(), "");
             try {
-                if (!party.isEmpty()) {
-                    new GroupAuthority(client).usage().forEach(usage -> detections.addParty(usage, status));
+                if (!config.chain().newest().parties().isEmpty()) {
+                    PartyState.usageFor(client).forEach(usage -> detections.addParty(usage, status));
                 }
                 detections.addServices(ServiceHealth.read(
                         client::call,

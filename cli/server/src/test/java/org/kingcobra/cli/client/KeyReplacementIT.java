@@ -73,6 +73,7 @@ class KeyReplacementIT {
             run(0, "client call clients.AssignRole {\"client\":\"desk\",\"role\":\"VIEWER\"}");
             expect(0, "client --as desk query mac.BalancesOf {\"participants\":[\"tablet\"]}", "\"value\":\"7\"");
             expect(0, "govern --as desk clients", "desk: permitted, viewer");
+            expect(0, "status --as desk", "STATUSLINE");
             expect(1, "client --as desk send 1 tablet", "can only read");
         }
         String receipt = run(0, "verify ~/paid.cbor");
