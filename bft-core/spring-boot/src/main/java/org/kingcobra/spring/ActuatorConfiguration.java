@@ -133,6 +133,10 @@ final class ActuatorConfiguration {
                             .baseUnit("events")
                             .tag("projection", name)
                             .register(registry);
+                    Gauge.builder("kingcobra.projection.denied", () -> projections.isDenied(name) ? 1 : 0)
+                            .description("1 while the projection's key can read none of the service's events")
+                            .tag("projection", name)
+                            .register(registry);
                 }
             };
         }

@@ -165,6 +165,10 @@ public final class Projections implements SmartLifecycle {
                 .orElse(Double.NaN);
     }
 
+    boolean isDenied(String name) {
+        return projectors.stream().anyMatch(projector -> projector.name().equals(name) && projector.isDenied());
+    }
+
     /** It is UP while every projection is. */
     HealthReport health() {
         Map<String, Object> details = new TreeMap<>();

@@ -37,6 +37,11 @@ final class Projector<E> implements AutoCloseable {
     private static final String LOAD = "load";
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
+    private static final int WITNESS_PAGES_PER_STEP = 16;
+    private static final String DENIED =
+            "it has passed events, and its key could read none of them. To project those of a party's"
+                    + " clients, give a key the role VIEWER, and pass it to SqlProjection.withKey. The projection does not return to the"
+                    + " events that it has passed, so also rebuild it under a new name";
     private static final Duration STUCK_AFTER = Duration.ofSeconds(60);
 
     private final SqlProjection<E> projection;
@@ -45,6 +50,8 @@ final class Projector<E> implements AutoCloseable {
 
     /** Reads only the end of the stream, for the lag. */
     private final EventFollower<E> end;
+    /** Looks for one retained event that a restricted key can read. Its result does not depend on when the application started. */
+    private final EventFollower<E> witness;
 
     /** The position from which the follower reads next. */
     private Optional<String> followed = Optional.empty();
@@ -53,9 +60,11 @@ final class Projector<E> implements AutoCloseable {
     private boolean isIsolating;
     private boolean hasPageSinceSeek;
     private boolean hasLogged;
+    private boolean hasWitness;
 
     private volatile String stored = "unknown";
     private volatile boolean isCaughtUp;
+    private volatile boolean isDenied;
     private volatile OptionalLong lagEvents = OptionalLong.empty();
     private volatile Optional<String> problem = Optional.of("the group has not confirmed the position yet");
     private volatile long activeNanos = System.nanoTime();
@@ -66,6 +75,8 @@ final class Projector<E> implements AutoCloseable {
         follower = projection.follow(client);
         end = projection.follow(client);
         end.seekToNewest();
+        witness = projection.follow(client);
+        witness.seekToOldest();
     }
 
     static boolean isPosition(String stored) {
@@ -82,6 +93,7 @@ final class Projector<E> implements AutoCloseable {
         activeNanos = System.nanoTime();
         try {
             projectPage();
+            checkAccess();
             measureLag(Duration.ZERO);
             return true;
         } catch (RuntimeException | Error e) {
@@ -163,6 +175,45 @@ final class Projector<E> implements AutoCloseable {
         handling = Optional.of(event);
         projection.handle(event);
         activeNanos = System.nanoTime();
+    }
+
+    private void checkAccess() throws InterruptedException {
+        if (!follower.isRestricted()) {
+            hasWitness = false;
+            witness.seekToOldest();
+        } else if (!hasWitness) {
+            hasWitness = findsReadableEvent();
+        }
+        boolean wasDenied = isDenied;
+        isDenied = !hasWitness && witness.isDeniedAll();
+        if (isDenied && !wasDenied) {
+            LOG.error("The projection {} writes nothing: {}", name(), DENIED);
+        }
+    }
+
+    private boolean findsReadableEvent() throws InterruptedException {
+        try {
+            for (int i = 0; i < WITNESS_PAGES_PER_STEP; i++) {
+                Optional<EventPage<E>> page = witness.poll(POLL_TIMEOUT);
+                if (page.isEmpty()
+                        || !page.get().events().isEmpty()
+                        || page.get().isCaughtUp()) {
+                    return page.isPresent() && !page.get().events().isEmpty();
+                }
+            }
+        } catch (UnreadableEventException e) {
+            return true; // Only this release cannot read it.
+        } catch (PositionLostException e) {
+            witness.seekToOldest();
+        } catch (EventsUnavailableException e) {
+            LOG.debug("The projection {} checks its access again later", name(), e);
+        }
+        return false;
+    }
+
+    /** Whether the service has events, and its access control hides all of them from a key that does not view its party. */
+    boolean isDenied() {
+        return isDenied;
     }
 
     /** A read that outlasts the timeout counts in a later step, so the measurement does not slow a catch-up. */
@@ -256,7 +307,7 @@ final class Projector<E> implements AutoCloseable {
         Optional<String> found = isStuck()
                 ? Optional.of("the handler, the initial load or the database has not returned for "
                         + STUCK_AFTER.toSeconds() + " s: take a thread dump")
-                : problem;
+                : problem.or(() -> Optional.of(DENIED).filter(text -> isDenied));
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("position", stored);
         details.put("caughtUp", isCaughtUp);
@@ -269,5 +320,6 @@ final class Projector<E> implements AutoCloseable {
     public void close() {
         follower.close();
         end.close();
+        witness.close();
     }
 }

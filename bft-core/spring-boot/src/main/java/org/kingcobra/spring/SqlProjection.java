@@ -8,6 +8,7 @@ import javax.sql.DataSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.model.Identity;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /**
@@ -34,26 +35,19 @@ import org.springframework.transaction.PlatformTransactionManager;
 public final class SqlProjection<E> {
     record Database(DataSource source, PlatformTransactionManager transactions) {}
 
-    private final String name;
-    private final String service;
-    private final Class<E> type;
-    private final Consumer<EventPage.Event<E>> handler;
+    private record Source<E>(String name, String service, Class<E> type, Consumer<EventPage.Event<E>> handler) {}
+
+    private final Source<E> events;
     private final Optional<Database> database;
     private final Optional<Runnable> initialLoad;
+    private final Optional<Identity> key;
 
     private SqlProjection(
-            String name,
-            String service,
-            Class<E> type,
-            Consumer<EventPage.Event<E>> handler,
-            Optional<Database> database,
-            Optional<Runnable> initialLoad) {
-        this.name = name;
-        this.service = service;
-        this.type = type;
-        this.handler = handler;
+            Source<E> events, Optional<Database> database, Optional<Runnable> initialLoad, Optional<Identity> key) {
+        this.events = events;
         this.database = database;
         this.initialLoad = initialLoad;
+        this.key = key;
     }
 
     /**
@@ -73,7 +67,8 @@ public final class SqlProjection<E> {
                 name.matches("[a-z0-9_-]{1,100}"),
                 "expected 1 to 100 lower-case letters, digits, hyphens and underscores as a projection's name, got '%s'",
                 name);
-        return new SqlProjection<>(name, service, type, handler, Optional.empty(), Optional.empty());
+        return new SqlProjection<>(
+                new Source<>(name, service, type, handler), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /**
@@ -83,8 +78,7 @@ public final class SqlProjection<E> {
      * @param transactions the JDBC or JPA transaction manager of that database
      */
     public SqlProjection<E> withDatabase(DataSource source, PlatformTransactionManager transactions) {
-        return new SqlProjection<>(
-                name, service, type, handler, Optional.of(new Database(source, transactions)), initialLoad);
+        return new SqlProjection<>(events, Optional.of(new Database(source, transactions)), initialLoad, key);
     }
 
     /**
@@ -97,7 +91,16 @@ public final class SqlProjection<E> {
      * @param load fills the projection's tables from the service's queries. If it throws, it is rolled back and retried
      */
     public SqlProjection<E> withInitialLoad(Runnable load) {
-        return new SqlProjection<>(name, service, type, handler, database, Optional.of(load));
+        return new SqlProjection<>(events, database, Optional.of(load), key);
+    }
+
+    /**
+     * A copy of this projection that reads with another key than the application's. It shares the application's connections.
+     *
+     * @param reader a permitted key. To project the data of all clients of a party, give it the role {@code VIEWER}
+     */
+    public SqlProjection<E> withKey(Identity reader) {
+        return new SqlProjection<>(events, database, initialLoad, Optional.of(reader));
     }
 
     Optional<Runnable> initialLoad() {
@@ -105,7 +108,7 @@ public final class SqlProjection<E> {
     }
 
     String name() {
-        return name;
+        return events.name();
     }
 
     Optional<Database> database() {
@@ -113,10 +116,10 @@ public final class SqlProjection<E> {
     }
 
     EventFollower<E> follow(Client client) {
-        return EventFollower.ofAllSubjects(client, service, type);
+        return EventFollower.ofAllSubjects(key.map(client::as).orElse(client), events.service(), events.type());
     }
 
     void handle(EventPage.Event<E> event) {
-        handler.accept(event);
+        events.handler().accept(event);
     }
 }

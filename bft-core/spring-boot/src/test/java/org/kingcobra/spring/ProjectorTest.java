@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,11 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.Backups;
+import org.kingcobra.bft.admin.ClientRequests.AssignRole;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.events.EventPosition;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -91,6 +96,62 @@ class ProjectorTest {
         assertTrue(
                 projector.health().toString().contains(problem),
                 projector.health().toString());
+    }
+
+    /** The subject of each event is its sender. */
+    private static ServiceHarness newBanks() {
+        ServiceHarness banks = ServiceHarness.ofParties(List.of("acme", "bolt"), 2, Services.mount("tally", service -> {
+            service.event(
+                    Tally.Added.class, (sender, reader) -> reader.mayView(new ClientId(ByteString.fromHex(sender))));
+            service.command(Tally.Add.class, (add, call) -> {
+                call.publish(call.client().toHex(), new Tally.Added(add.amount()));
+                return 0L;
+            });
+            return service;
+        }));
+        List.of("ada", "desk")
+                .forEach(name -> new GroupAuthority(banks.client("acme")).permit(ServiceHarness.identity(name)));
+        return banks;
+    }
+
+    private static void assign(ServiceHarness banks, Permit.Role role) {
+        banks.client("acme").call(new AssignRole(ServiceHarness.identity("desk").id(), role));
+    }
+
+    private static void assertDenied(Projector<?> projector) throws InterruptedException {
+        assertTrue(projector.step() && projector.isDenied());
+        assertEquals("DOWN", projector.health().status());
+        assertTrue(projector.health().toString().contains("VIEWER"));
+    }
+
+    @Test
+    void aKeyThatCanReadNoEventIsReportedAlsoAfterARestart() throws InterruptedException {
+        ServiceHarness banks = newBanks();
+        Projector<?> projector = projector(banks.client("desk"), transactions);
+        assertProjects(projector);
+        add(banks.client("ada"), 1, 2);
+        assertDenied(projector);
+        assertDenied(projector(banks.client("desk"), transactions));
+
+        assign(banks, Permit.Role.VIEWER);
+        add(banks.client("ada"), 3, 3);
+        assertProjects(projector, 3);
+        assign(banks, Permit.Role.CLIENT);
+        add(banks.client("ada"), 4, 4);
+        assertDenied(projector);
+    }
+
+    @Test
+    void aBusyRivalCausesNoAlarm() throws InterruptedException {
+        ServiceHarness banks = newBanks();
+        assign(banks, Permit.Role.VIEWER);
+        add(banks.client("bolt"), 1, 2);
+        assertProjects(projector(banks.client("desk"), transactions));
+
+        add(banks.client("ada"), 3, 3);
+        assertProjects(projector(banks.client("ada"), transactions), 3);
+        add(banks.client("bolt"), 4, 4);
+        assertProjects(projector(banks.client("ada"), transactions), 3);
     }
 
     @Test
@@ -173,7 +234,7 @@ class ProjectorTest {
         awaitRows(hidden);
 
         add(hidden, 1, 1);
-        assertProjects(projector);
+        assertDenied(projector);
         awaitRows(hidden);
     }
 

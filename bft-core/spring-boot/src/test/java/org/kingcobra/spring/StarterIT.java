@@ -425,6 +425,7 @@ class StarterIT {
 
         sql.execute("create table added (amount int)");
         awaitActuator(application, "health/kingcobraProjections", "200 ", "'position':'1-");
+        awaitActuator(application, "metrics/kingcobra.projection.denied?tag=projection:added", "'value':0.0");
         assertEquals(List.of(7), sql.queryForList("select amount from added", Integer.class));
 
         application.close();

@@ -119,6 +119,11 @@ public final class EventFollower<E> implements AutoCloseable {
     private @Nullable Throwable lastFailure;
 
     private boolean hasReadSinceSeek;
+    private boolean isRestricted;
+    // These two cover the pages since the last seek, or since the key became restricted.
+    private boolean hasPassedEvent;
+    private boolean hasReadEvent;
+    private boolean isDeniedAll;
     private boolean hasSubscribed;
     private boolean isClosed;
 
@@ -184,8 +189,8 @@ public final class EventFollower<E> implements AutoCloseable {
      * Creates a follower for events with any subject (routing key) or none, as a complete copy of the service's data
      * requires. {@link EventPage.Event#subject()} returns each event's subject.
      *
-     * <p>The follower skips events that the service's access control hides from this client at the time of the read. It
-     * receives no notifications, and instead polls every 200 ms once it has caught up.
+     * <p>The follower skips events that the service's access control hides from this client at the time of the read, and
+     * {@link #isDeniedAll} reports if those were all. It receives no notifications, and instead polls every 200 ms once it has caught up.
      *
      * @param <E> the common type of the events
      * @param client the connection to the group, which the follower does not close
@@ -294,6 +299,9 @@ public final class EventFollower<E> implements AutoCloseable {
         query = new ReadEvents(start, after, query.topics(), query.hashes());
         reading = null;
         hasReadSinceSeek = false;
+        hasPassedEvent = false;
+        hasReadEvent = false;
+        isDeniedAll = false;
         dueNanos = nanoTime();
     }
 
@@ -490,11 +498,50 @@ public final class EventFollower<E> implements AutoCloseable {
         }
         boolean isNew = !hasReadSinceSeek || !end.equals(query.after());
         boolean isCaughtUp = page.outcome() == Outcome.CAUGHT_UP && end.equals(page.position());
+        noteAccess(page);
         query = new ReadEvents(Start.POSITION, end, query.topics(), query.hashes());
         hasReadSinceSeek = true;
         long pauseNanos = readsAllSubjects() ? ALL_SUBJECTS_PAUSE_NANOS : PAUSE_NANOS;
         dueNanos = nanoTime() + (isCaughtUp ? pauseNanos : 0);
         return isNew ? Optional.of(new EventPage<>(events, positionOf(end), isCaughtUp)) : Optional.empty();
+    }
+
+    private void noteAccess(ReadEvents.Page page) {
+        boolean hasMoved = query.start() != Start.NEWEST && !page.position().equals(query.after());
+        isRestricted = page.isRestricted();
+        hasPassedEvent = isRestricted && (hasPassedEvent || hasMoved);
+        hasReadEvent = isRestricted && (hasReadEvent || !page.events().isEmpty());
+        boolean wasDeniedAll = isDeniedAll;
+        isDeniedAll = hasPassedEvent && !hasReadEvent && (wasDeniedAll || page.outcome() == Outcome.CAUGHT_UP);
+        if (isDeniedAll && !wasDeniedAll) {
+            LOG.warn(
+                    "the follower of {} has passed events, and could read none of them: if it should read those of its"
+                            + " party's clients, use a key with the role VIEWER, and read them again",
+                    service);
+        }
+    }
+
+    /**
+     * Tests whether the service's access control may hide events of this client's own party, according to the last page.
+     *
+     * @return {@code false} for a follower of one subject, for a viewer and a party's own key, and if the events have no guard or their
+     *     guards admit this client to the subject that is its party's name
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public boolean isRestricted() {
+        return isRestricted;
+    }
+
+    /**
+     * Tests whether this follower probably has the wrong key. It also logs a warning then. It then needs a key with the role
+     * {@code VIEWER}.
+     *
+     * @return {@code true} if it {@linkplain #isRestricted is restricted}, has passed events up to the end of the stream, and could read
+     *     none of them. Only the events since the last seek and since the restriction began count
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public boolean isDeniedAll() {
+        return isDeniedAll;
     }
 
     private ReadEvents.Page pageOf(Reply reply) {

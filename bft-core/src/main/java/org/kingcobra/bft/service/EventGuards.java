@@ -94,6 +94,27 @@ final class EventGuards {
         };
     }
 
+    /**
+     * Whether a query for all subjects may lack events of the reader's own party. It does not if the reader views its party, or if
+     * each guard admits it with its party's name as the subject.
+     */
+    boolean restricts(Requester reader, ReadEvents query) {
+        return !reader.viewsParty()
+                && query.topics().stream()
+                        .filter(ReadEvents::isForAllSubjects)
+                        .anyMatch(
+                                topic -> !admits(reader, topic + reader.party().orElse("")));
+    }
+
+    @SuppressWarnings("IllegalCatch") // A guard may throw anything for a subject that its service never publishes.
+    private boolean admits(Requester reader, String topic) {
+        try {
+            return mayRead(reader, topic);
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
     private boolean matchesWildcard(Set<String> named, String topic) {
         String name = ReadEvents.nameOf(topic);
         return named.contains(ReadEvents.allSubjectsOf(name))

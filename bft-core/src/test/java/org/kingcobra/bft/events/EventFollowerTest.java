@@ -19,6 +19,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.Describe;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.events.Diary.Change;
 import org.kingcobra.bft.events.Diary.EraseLater;
 import org.kingcobra.bft.events.Diary.Erased;
@@ -28,6 +29,7 @@ import org.kingcobra.bft.events.Diary.Written;
 import org.kingcobra.bft.events.PositionLostException.Reason;
 import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -232,6 +234,32 @@ class EventFollowerTest {
                         RefusedException.class,
                         () -> page(EventFollower.of(client(), Diary.NAME, "secret/", Written.class)))
                 .is(CoreStatus.NOT_A_READER));
+    }
+
+    @Test
+    void onlyAKeyThatMayLackEventsOfItsOwnPartyIsDeniedAll() throws InterruptedException {
+        group = ServiceHarness.ofParties(List.of("acme", "bolt"), 2, Services.mount(Diary.NAME, service -> {
+            service.event(Erased.class, (party, reader) -> reader.isOf(party));
+            service.event(Written.class, (id, reader) -> reader.mayView(new ClientId(ByteString.fromHex(id))));
+            service.action(WriteAbout.class, (write, call) -> {
+                call.publish(call.party().orElseThrow(), new Erased(write.text()));
+                call.publish(call.client().toHex(), new Written(0, write.text()));
+            });
+            return service;
+        }));
+        new GroupAuthority(group.client("acme")).permit(ServiceHarness.identity("alice"));
+        group.client("bolt").call(new WriteAbout("", "of a rival"));
+        EventFollower<Change> byClient = EventFollower.ofAllSubjects(client(), Diary.NAME, Written.class);
+        for (EventFollower<Change> each : List.of(
+                byClient,
+                EventFollower.<Change>ofAllSubjects(client(), Diary.NAME, Erased.class),
+                EventFollower.<Change>ofAllSubjects(group.client("acme"), Diary.NAME, Written.class))) {
+            assertEquals(List.of(), page(each).events());
+            assertEquals(each.equals(byClient), each.isDeniedAll());
+        }
+        client().call(new WriteAbout("", "own"));
+        assertEquals(List.of("own"), texts(byClient.next()));
+        assertEquals(List.of(true, false), List.of(byClient.isRestricted(), byClient.isDeniedAll()));
     }
 
     @Test

@@ -51,10 +51,25 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
      * @param position the last event that was examined. Without a page, it is the position before the oldest retained event
      * @param recovered with {@link Outcome#OTHER_HISTORY}: the last event that the latest recovery kept, if the query's
      *     position is known to follow from it
+     * @param isRestricted whether a guard may hide events of the reader's own party. It does not depend on the events, so it reveals
+     *     nothing about them
      */
-    public record Page(Outcome outcome, List<Event> events, Position position, Optional<Position> recovered) {
+    public record Page(
+            Outcome outcome,
+            List<Event> events,
+            Position position,
+            Optional<Position> recovered,
+            boolean isRestricted) {
         public Page(Outcome outcome, List<Event> events, Position position) {
             this(outcome, events, position, Optional.empty());
+        }
+
+        public Page(Outcome outcome, List<Event> events, Position position, Optional<Position> recovered) {
+            this(outcome, events, position, recovered, /* isRestricted= */ false);
+        }
+
+        public Page withRestriction(boolean restricts) {
+            return new Page(outcome, events, position, recovered, restricts);
         }
     }
 
