@@ -1,7 +1,22 @@
-create table if not exists payments (
-    id bigint primary key,
+-- Each account with its last line. A balance includes the money in escrow.
+create table if not exists accounts (
+    account varchar(64) primary key,
+    line bigint not null,
+    payment bigint not null,
+    balance bigint not null
+);
+
+-- The cents are negative if the account has paid.
+create table if not exists statement_lines (
+    account varchar(64) not null,
+    line bigint not null,
+    payment bigint not null,
+    paid_at timestamp(6) with time zone not null,
+    kind varchar(16) not null,
     payer varchar(64) not null,
     payee varchar(64) not null,
     cents bigint not null,
-    fee bigint not null
+    reference varchar(140) not null,
+    balance bigint not null,
+    primary key (account, line)
 );

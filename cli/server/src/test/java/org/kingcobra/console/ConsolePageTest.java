@@ -23,6 +23,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
@@ -336,6 +337,17 @@ class ConsolePageTest {
                 partyPage(group.client("cedar"), true),
                 "clients.RevokeClient {",
                 clerk.id().toHex());
+    }
+
+    @Test
+    void aViewerSeesTheProposalsOfItsParty() {
+        ServiceHarness group = ServiceHarness.ofParties(List.of("acme", "bolt", "cedar"), 2);
+        Identity desk = ServiceHarness.identity("desk");
+        new GroupAuthority(group.client("acme")).permit(desk);
+        group.client("acme").call(new ClientRequests.AssignRole(desk.id(), Permit.Role.VIEWER));
+        group.client("bolt").submit(new ClientRequests.RevokeClient(desk.id())).join();
+
+        assertHas(partyPage(group.client(desk), true), "clients.RevokeClient {");
     }
 
     private static String partyPage(Client client, boolean showsValues) {

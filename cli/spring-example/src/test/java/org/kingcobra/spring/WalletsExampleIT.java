@@ -9,7 +9,11 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -27,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
@@ -179,7 +184,7 @@ class WalletsExampleIT {
                 register(ADA, "/users", "ada", ADA_CODE),
                 register(BOB, "/users", "bob", BOB_CODE),
                 pay(ADA, "order-1", "bob", 250),
-                get(BOB, "/revenue"),
+                get(BOB, "/statement"),
                 pay(ADA, "order-1", "bob", 250),
                 pay(ADA, "order-2", "bob", 900),
                 pay(ADA, "order-3", "bob", -5),
@@ -187,10 +192,10 @@ class WalletsExampleIT {
             String body = response.substring("200 ".length()).replaceAll("[0-9a-f]{64}", "...");
             assertTrue(page.contains("\n# " + body + "\n"), response);
         }
-        assertEquals("200 []", get(ADA, "/revenue"));
+        assertContains("{'line':3,'cents':-10,'reference':'fee','balance':740}]", get(ADA, "/statement"));
         assertNoTakeover();
         assertRecovers(ada);
-        assertTrue(Files.readAllLines(EXAMPLE.resolve("src/main/java/com/example/wallets/PaymentsProjection.java"))
+        assertTrue(Files.readAllLines(EXAMPLE.resolve("src/main/java/com/example/wallets/StatementsProjection.java"))
                         .size()
                 <= 20);
     }
@@ -198,7 +203,7 @@ class WalletsExampleIT {
     private void assertNoTakeover() throws IOException, InterruptedException {
         String thief = "ee".repeat(32);
         assertContains("WRONG_RECOVERY_CODE", register(thief, "/recoveries", "ada", BOB_CODE));
-        assertContains("'status':403", get(thief, "/revenue"));
+        assertContains("'status':403", get(thief, "/statement"));
         assertContains("NAME_TAKEN", register(thief, "/users", "ada", thief));
         // Even a stolen token cannot set a recovery code.
         assertContains("NAME_TAKEN", register(ADA, "/users", "ada", thief));
@@ -215,6 +220,26 @@ class WalletsExampleIT {
         assertContains("'id':'1'", pay(token, "order-1", "bob", 250));
         assertContains("'payer':'ada'", pay(token, "order-4", "bob", 730));
         assertContains("'balance':1980", get(BOB, "/wallet"));
+    }
+
+    @Test
+    void theMirrorPassesItsOwnTests() throws Exception {
+        compile(EXAMPLE.resolve("src"));
+        URL[] path = {
+            classes.toUri().toURL(),
+            EXAMPLE.resolve("src/main/resources").toUri().toURL()
+        };
+        try (URLClassLoader loader = new URLClassLoader(path, getClass().getClassLoader())) {
+            Class<?> tests = loader.loadClass("com.example.wallets.AccountMirrorTest");
+            Constructor<?> constructor = tests.getDeclaredConstructor(Path.class);
+            constructor.setAccessible(true);
+            for (Method test : tests.getDeclaredMethods()) {
+                if (test.isAnnotationPresent(Test.class)) {
+                    test.setAccessible(true);
+                    test.invoke(constructor.newInstance(folder));
+                }
+            }
+        }
     }
 
     @Test
@@ -258,10 +283,10 @@ class WalletsExampleIT {
         await(startPostgresql(), () -> !sql.queryForList("select 1").isEmpty());
         // Without its key, the table accepts a repeated event. Slow inserts make the kills fall within transactions.
         sql.execute(Files.readString(EXAMPLE.resolve("src/main/resources/schema.sql"))
-                .replace(" primary key", ""));
-        sql.execute("alter table payments add delay text default pg_sleep(0.005)::text");
+                .replace(",\n    primary key (account, line)", ""));
+        sql.execute("alter table statement_lines add delay text default pg_sleep(0.002)::text");
         Process application = startApplication("--spring.datasource.url=" + url);
-        assertContains("200 ", register(BOB, "/users", "bob", BOB_CODE));
+        String bob = register(BOB, "/users", "bob", BOB_CODE).replaceFirst("^200 .*'id':'(\\w+)'.*", "$1");
 
         List<Future<?>> load = IntStream.range(0, PAYERS)
                 .<Future<?>>mapToObj(payer -> payers.submit(() -> keepPaying(payer)))
@@ -278,13 +303,19 @@ class WalletsExampleIT {
         }
 
         int count = answered.size();
-        await(application, () -> send(at("/actuator/health")).contains("'position':'" + count + "-"));
+        await(application, () -> get(BOB, "/statement").startsWith("200 "));
         assertEquals(
-                answered.stream().sorted().toList(),
-                sql.queryForList("select id from payments order by id", Long.class));
+                LongStream.rangeClosed(1_000, 1_000 + count).boxed().toList(),
+                sql.queryForList(
+                        "select balance from statement_lines where account = ? order by line", Long.class, bob));
+        assertEquals(
+                List.of(),
+                sql.queryForList(
+                        "select account from accounts a where (line, balance) <>"
+                                + " (select count(*), coalesce(sum(cents), 0) from statement_lines where account = a.account)"));
         assertContains("'balance':" + (1_000 + count) + ",", get(BOB, "/wallet"));
         LoggerFactory.getLogger(WalletsExampleIT.class)
-                .info("{} events have one row each after {} kills", count, KILLS);
+                .info("{} payments have one row each after {} kills", count, KILLS);
     }
 
     private static boolean isProjecting(JdbcTemplate sql) {

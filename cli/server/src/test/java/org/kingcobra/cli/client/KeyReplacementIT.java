@@ -27,7 +27,7 @@ class KeyReplacementIT {
     }
 
     private String run(int status, String line) {
-        String configured = line.replaceFirst("^(client|govern|history|verify) ", "$1 --config ~/group.yaml ");
+        String configured = line.replaceFirst("^(client|govern|history|status|verify) ", "$1 --config ~/group.yaml ");
         CommandRun run = CommandRun.of(Splitter.on(' ')
                 .splitToStream(configured)
                 .map(word -> word.replace("~", folder.toString()))
@@ -73,7 +73,7 @@ class KeyReplacementIT {
             run(0, "client call clients.AssignRole {\"client\":\"desk\",\"role\":\"VIEWER\"}");
             expect(0, "client --as desk query mac.BalancesOf {\"participants\":[\"tablet\"]}", "\"value\":\"7\"");
             expect(0, "govern --as desk clients", "desk: permitted, viewer");
-            expect(0, "status --as desk", "STATUSLINE");
+            expect(0, "status --as desk", "party acme: 2 clients");
             expect(1, "client --as desk send 1 tablet", "can only read");
         }
         String receipt = run(0, "verify ~/paid.cbor");

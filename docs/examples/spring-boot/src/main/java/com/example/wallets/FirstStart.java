@@ -20,7 +20,7 @@ import org.springframework.stereotype.Component;
 @Component
 @ConditionalOnProperty(name = "kingcobra.mode", havingValue = "embedded", matchIfMissing = true)
 class FirstStart {
-    FirstStart(Client portal, Identity portalKey, GroupAuthority party, EmbeddedAuthority authority) {
+    FirstStart(Client portal, Identity portalKey, Viewer viewer, GroupAuthority party, EmbeddedAuthority authority) {
         if (party.call(new HasPortal())) {
             return;
         }
@@ -29,6 +29,8 @@ class FirstStart {
             party.serve(ClientPolicy.LISTED);
         }
         party.call(new AssignRole(portal.id(), Role.RECOVERY_REGISTRAR));
+        party.permit(viewer.key());
+        party.call(new AssignRole(viewer.key().id(), Role.VIEWER));
         authority.govern("welcome-credits", new MintAmount(10_000_000, portal.id()));
         authority.govern("first-portal", new AppointPortal(portal.id()));
     }

@@ -22,7 +22,7 @@ import org.kingcobra.mac.Money;
  * no code here deals with that. Every replica runs its own instance, so this class is no Spring bean.
  */
 public final class Wallets {
-    /** From the authority: names the client that opens wallets, earns the fees and reads all payments. */
+    /** From the authority: names the client that opens wallets and earns the fees. */
     public record AppointPortal(ClientId portal) implements Command<Done> {}
 
     public record HasPortal() implements Query<Boolean> {}
@@ -43,7 +43,7 @@ public final class Wallets {
     /** The stored state of one wallet. Amounts are in cents. */
     public record Wallet(ClientId owner, Digest recoveryHash, long fees, int payments) {}
 
-    /** The answer to a payment, and its event. */
+    /** The answer to a payment. */
     public record Paid(long id, String payer, String payee, long cents, long fee) {}
 
     public enum Refusal {
@@ -67,8 +67,6 @@ public final class Wallets {
         // With a second wallet, the thief of a key could register a recovery code for its victim.
         byOwner = wallets.index("owner", ClientId.class, Wallet::owner).unique(Refusal.OWNER_HAS_WALLET);
         service.requires(Money.Pay.class);
-        service.event(Paid.class, (subject, reader) -> isPortal(reader));
-        service.retainEvents(1_000_000, 512L << 20); // A projection may fall behind by this many events or bytes.
         service.governed().action(AppointPortal.class, (appoint, call) -> portal.set(appoint.portal()));
         service.action(Open.class, this::open);
         service.command(Pay.class, (pay, call) -> pay(pay, FEE_CENTS, call));
@@ -113,8 +111,6 @@ public final class Wallets {
         call.call(new Money.Pay(wallets.require(pay.payee(), Refusal.UNKNOWN_WALLET).owner(), pay.cents()));
         call.call(new Money.Pay(portal.get(), fee, "fee"));
         wallets.put(own.getKey(), new Wallet(old.owner(), old.recoveryHash(), old.fees() + fee, old.payments() + 1));
-        Paid paid = new Paid(call.nextId(), own.getKey(), pay.payee(), pay.cents(), fee);
-        call.publish(paid);
-        return paid;
+        return new Paid(call.nextId(), own.getKey(), pay.payee(), pay.cents(), fee);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.spring.Projections;
 import org.springframework.http.HttpStatus;
@@ -26,7 +27,7 @@ import org.springframework.web.server.ResponseStatusException;
 class WalletsController {
     record Overview(String name, long balance, long fees, int payments) {}
 
-    record Revenue(String payer, long payments, long cents) {}
+    record Line(long line, long cents, String reference, long balance) {}
 
     private final Client client;
     private final Projections projections;
@@ -55,18 +56,18 @@ class WalletsController {
         return new Overview(own.name(), balance, own.fees(), own.payments());
     }
 
-    /** The database holds the payments of all users, so the group first identifies the caller. */
-    @GetMapping("/revenue")
-    List<Revenue> revenue(@RequestHeader("Authorization") String token) throws InterruptedException {
-        String name = client.as(Secrets.keyOf(token)).call(new MyWallet()).name();
+    /** The database holds the statements of all users, so the group first identifies the caller. */
+    @GetMapping("/statement")
+    List<Line> statement(@RequestHeader("Authorization") String token) throws InterruptedException {
+        ClientId owner = client.as(Secrets.keyOf(token)).call(new MyWallet()).owner();
         try {
-            projections.await("payments", Duration.ofSeconds(15));
+            projections.await("statements", Duration.ofSeconds(15));
         } catch (TimeoutException e) {
             throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, e.getMessage(), e);
         }
-        return sql.sql("select payer, count(*) as payments, sum(cents) as cents from payments where payee = ? group by payer order by payer")
-                .param(name)
-                .query(Revenue.class)
+        return sql.sql("select line, cents, reference, balance from statement_lines where account = ? order by line")
+                .param(owner.toHex())
+                .query(Line.class)
                 .list();
     }
 }

@@ -118,7 +118,7 @@ public enum CoreReason implements Reason {
     EMPTY_CORE_COMMAND("expected a clock reading, a rejoin or a read"),
     INVALID_CORE_COMMAND("expected a CoreCommandProto"),
     INVALID_RECALL("expected the numbers of one envelope, below those of the recall's envelope"),
-    PARTY_KEYS_ONLY("only a party's own key may ask this"),
+    PARTY_KEYS_ONLY("only a party's own key may ask this, or for a query a key with the role VIEWER"),
     KEY_OF_A_CLIENT("the replica's key is that of a client: generate a new one"),
     EMPTY_AUTHORITY_COMMAND("expected a command of the authority"),
     INVALID_LIFT("expected a public key, and a reason of 1 to {0} bytes"),
