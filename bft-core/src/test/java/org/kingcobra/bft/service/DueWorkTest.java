@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
@@ -186,6 +187,25 @@ class DueWorkTest {
         assertEquals("owner", harness.failures().get(0).service());
         harness.advance(Duration.ofSeconds(5));
         assertEquals(List.of(), executor.queueHeads());
+    }
+
+    @Test
+    void aListenersRefusalOfDueWorkNamesItsServiceAndTheEvent() {
+        Mount auditor = Services.mount("auditor", service -> {
+            service.on(Start.class, (start, call) -> call.require(false, CoreStatus.NOT_A_READER));
+            return service;
+        });
+        ServiceHarness harness = flooded(1, auditor, Services.mount("billing", service -> {
+                    service.on(Flood.class, (flood, call) -> call.after(Duration.ZERO, flood));
+                    service.timer(Flood.class, (flood, call) -> call.broadcast(new Start(Duration.ZERO)));
+                    return service;
+                }))
+                .expectingFailures();
+        harness.advance(Duration.ofSeconds(2));
+        String failure = harness.failures().get(0).toString();
+        assertTrue(
+                failure.contains("a listener of the service auditor has refused the event Start (NOT_A_READER"),
+                failure);
     }
 
     @Test
