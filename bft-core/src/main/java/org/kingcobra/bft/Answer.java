@@ -167,6 +167,19 @@ public record Answer<T>(
         return value.orElseThrow(this::failure);
     }
 
+    /**
+     * Describes this answer for people. A service must not store this text, for the same reason as the {@link #explanation}.
+     *
+     * @return the status, followed by the value or the explanation, such as {@code NOT_THE_AUTHORITY: only a party's own key may ask this}
+     */
+    @Override
+    public String toString() {
+        String details = value.map(String::valueOf).orElseGet(this::explanation);
+        return status.name()
+                + (isPending() ? " (proposal " + proposal.getAsLong() + ")" : "")
+                + (details.isEmpty() ? "" : ": " + details);
+    }
+
     RuntimeException failure() {
         if (isRefused) {
             return RefusedException.forCaller(status, RefusedException.replyOf(status, explanation));

@@ -64,6 +64,7 @@ class DeterminismCheckTest {
             of a record or list | List.of(Month.MAY).hashCode() |
             ObjectOutputStream | f(null) | int f(java.io.ObjectOutput out) { try { out.writeObject(1); } catch (Exception e) {} return 0; }
             reword these sentences | Reply.malformed(note.text()).explanation() |
+            reword these sentences | org.kingcobra.bft.Answer.done(note.text()).toString() |
             reword these sentences | "failed: " + Reply.malformed(note.text()) |
             any other exception | f(note) | Object f(Note n) { try { return Long.valueOf(n.text()); } catch (Exception e) { return e.getMessage(); } }
             regular expression | note.text().split("\\\\b").length |

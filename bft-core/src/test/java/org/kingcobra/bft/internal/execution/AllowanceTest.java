@@ -217,7 +217,15 @@ class AllowanceTest {
     }
 
     private static void assertNames(Enum<?> reason, Answer<?> answer) {
-        assertTrue(answer.isRefused() && answer.toString().contains(reason.name()), answer::toString);
+        RefusedException refusal = assertThrows(RefusedException.class, answer::orThrow);
+        assertTrue(refusal.is(reason) || refusal.reply().text().contains(reason.name()), answer::toString);
+    }
+
+    @Test
+    void anAnswerPrintsItsSentence() {
+        Answer<?> refusal = fill(group.client("acme"));
+        assertEquals("STORAGE_QUOTA_EXHAUSTED: " + refusal.explanation(), refusal.toString());
+        assertEquals("DONE: xx", group.client("bolt").submit(new Echo(2)).join().toString());
     }
 
     @ParameterizedTest

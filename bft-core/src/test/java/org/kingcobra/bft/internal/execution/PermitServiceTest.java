@@ -129,7 +129,8 @@ class PermitServiceTest {
 
     private void assertRefused(Enum<?> reason, String sender, Request<?> request) {
         Answer<?> answer = group.client(sender).submit(request).join();
-        assertTrue(answer.isRefused() && answer.toString().contains(reason.name()), answer::toString);
+        RefusedException refusal = assertThrows(RefusedException.class, answer::orThrow);
+        assertTrue(refusal.is(reason) || refusal.reply().text().contains(reason.name()), answer::toString);
     }
 
     private void decide(Consumer<GroupAuthority> change) {

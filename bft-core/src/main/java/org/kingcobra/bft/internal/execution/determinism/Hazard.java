@@ -124,7 +124,7 @@ enum Hazard {
             "java/util/Currency.get(Instance|Available|Numeric)|java/util/Currency.availableCurrencies"),
     WORDING("uses a sentence that a release of KingCobra may reword: use the status, or Reply.text()", """
             org/kingcobra/(bft/Reply|bft/Answer|court/Verdict).explanation
-            org/kingcobra/bft/(Reply.toString|Statuses.render)
+            org/kingcobra/bft/(Reply.toString|Answer.toString|Statuses.render)
             """),
     ROUNDING(
             "rounds differently between Java versions and processors: use StrictMath",
