@@ -16,6 +16,8 @@ enum FusionReason implements Reason {
             + " probability of at most 0.27 % in each measurement, whatever came before"),
     NO_SUCH_CHANNEL("no channel has this name: create it first, or use the full name SERVICE/NAME for a service's"
             + " channel. A service must write /NAME for a client's channel"),
+    CHANNEL_OF_SERVICE("only the service {0} can change its channel: send a command of {0} that makes this call."
+            + " If it has none, add a governed command in a new version, as docs/explanation/fusion.md shows"),
     ALL_EXCLUDED("all sensors would be excluded: include another one first, or delete the channel"),
     HALF_WIDTH_RANGE("expected a half-width from {0} to {1}, got {2}"),
     ROUNDS_UNHEARD(

@@ -113,7 +113,14 @@ final class FusionState {
     /** Refuses the command unless the channel exists and belongs to the calling service, or else to the client. */
     Channel owned(String name, Invocation call) {
         Channel channel = channel(name, call);
-        call.require(channel.config().owner().equals(ChannelNames.ownerFor(call)), FusionStatus.NOT_THE_OWNER);
+        if (!channel.config().owner().equals(ChannelNames.ownerFor(call))) {
+            throw new RefusedException(
+                    FusionStatus.NOT_THE_OWNER,
+                    channel.config()
+                            .service()
+                            .map(FusionReason.CHANNEL_OF_SERVICE::with)
+                            .orElse(""));
+        }
         return channel;
     }
 

@@ -39,6 +39,7 @@ import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.IncludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.SetHalfWidth;
@@ -127,6 +128,16 @@ class OwnershipTest {
             assertEquals(FusionService.fullName("fleet", "truck-" + truck), config.channel());
             assertEquals(Optional.of("fleet"), config.service());
         }
+    }
+
+    @Test
+    void theRefusalToExcludeNamesAWayOutThatWorks() {
+        inFleet(new CreateChannel("truck", rules));
+        String refusal = carrier.submit(new ExcludeSensor(TRUCK, "a")).join().explanation();
+        assertTrue(
+                refusal.startsWith("only the service fleet can change its channel: send a command of fleet"), refusal);
+        inFleet(new ExcludeSensor(TRUCK, "a"));
+        assertEquals(List.of(0), carrier.call(new GetSensors(TRUCK)).excluded());
     }
 
     @Test

@@ -209,6 +209,17 @@ public record ServiceHealth(
 
     /** The operator's next step. Rounds that a failing listener has not heard can fill its service's storage quota. */
     public String advice(Kind kind) {
+        String owners = listedChannels().stream()
+                .filter(channel ->
+                        kind == Kind.ALARMED_SENSOR && channel.faults().alarmed() > 0)
+                .flatMap(channel -> channel.service().stream())
+                .distinct()
+                .collect(Collectors.joining(" or "));
+        if (!owners.isEmpty()) {
+            return "Its readings still count: repair the device, or switch it off. To exclude it from a channel of the service "
+                    + owners + ", send a command of that service that calls ExcludeSensor."
+                    + " If it has none, add one as docs/explanation/fusion.md shows.";
+        }
         String failing = waiting.failing().stream()
                 .map(LateWork::owner)
                 .filter(owner -> kind == Kind.STALE_CHANNEL && hasStaleChannel(owner))

@@ -28,7 +28,8 @@ public record ServiceWarning(
         SUSPENDED_KEY("See kingcobra client verdicts."),
         ALARMED_MEMBER("This alarm suspends nobody. See kingcobra client verdicts."),
         EQUIVOCATING_SENSOR("Remove the key from its channel."),
-        ALARMED_SENSOR("Its readings still count: repair the device, or let the channel's owner exclude it."),
+        ALARMED_SENSOR(
+                "Its readings still count: repair the device, or let the channel's owner run kingcobra client exclude."),
         SILENT_SENSOR("Check the device and its bridge."),
         DRIFTING_SENSOR("Check its calibration."),
         DETECTION_OFF("An alarm needs readings of more than twice tau sensors: restore or add sensors.");
