@@ -1,6 +1,7 @@
 package org.kingcobra.console;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +36,7 @@ final class SummarySection {
     private final List<Charged> proven;
     private final List<Charged> alarmed;
     private final List<Charged> named;
+    private final SensorAlarms sensors;
 
     SummarySection(ConsoleSnapshot snapshot, KeyNames names) {
         this.snapshot = snapshot;
@@ -46,9 +48,10 @@ final class SummarySection {
         proven = sentenced(EvidenceClass.PROOF);
         alarmed = sentenced(EvidenceClass.STATISTICAL);
         named = snapshot.court().map(this::named).orElse(List.of());
+        sensors = new SensorAlarms(snapshot, names);
     }
 
-    /** One sentence each for proofs, suspensions and mere namings, if there are any. */
+    /** One sentence each for proofs, suspensions, mere namings and alarmed sensors, if there are any. */
     List<String> headline() {
         List<String> sentences = new ArrayList<>(sentences());
         long count = named.stream().map(Charged::key).distinct().count();
@@ -56,6 +59,7 @@ final class SummarySection {
             sentences.add(
                     Html.count(count, "member") + (count == 1 ? " is" : " are") + " flagged by a statistical alarm.");
         }
+        sensors.sentence().ifPresent(sentences::add);
         return sentences;
     }
 
@@ -87,7 +91,11 @@ final class SummarySection {
     }
 
     Html html() {
-        boolean isCalm = replicas.isEmpty() && proven.isEmpty() && alarmed.isEmpty() && named.isEmpty();
+        boolean isCalm = replicas.isEmpty()
+                && proven.isEmpty()
+                && alarmed.isEmpty()
+                && named.isEmpty()
+                && sensors.sentence().isEmpty();
         Optional<CourtState> court = snapshot.court();
         Stream<Optional<Html>> facts = Stream.of(
                 Optional.of(new ReplicaSection(snapshot).health()),
@@ -118,16 +126,14 @@ final class SummarySection {
                 EvidenceStyle.PROOF,
                 "convicted",
                 Stream.concat(replicas.stream(), proven.stream()).toList());
-        return Stream.concat(
-                Stream.of(proof),
-                snapshot.court().stream()
-                        .flatMap(court -> Stream.of(
-                                card(
-                                        EvidenceStyle.STATISTICS,
-                                        named.isEmpty() ? "suspended" : "suspended or flagged",
-                                        Stream.concat(alarmed.stream(), named.stream())
-                                                .toList()),
-                                card(EvidenceStyle.TESTIMONY, "lost a recent case", losers(court)))));
+        Stream<Html> ofCourt = snapshot.court().stream()
+                .flatMap(court -> Stream.of(
+                        card(
+                                EvidenceStyle.STATISTICS,
+                                named.isEmpty() ? "suspended" : "suspended or flagged",
+                                Stream.concat(alarmed.stream(), named.stream()).toList()),
+                        card(EvidenceStyle.TESTIMONY, "lost a recent case", losers(court))));
+        return Streams.concat(Stream.of(proof), sensors.card().stream(), ofCourt);
     }
 
     private Html card(EvidenceStyle style, String predicate, List<Charged> all) {

@@ -89,6 +89,33 @@ class FleetHealthTest {
     }
 
     @Test
+    void anAlarmEndsTheCalmHeadlineWithoutCountingAsAConviction() {
+        bridge.call(new AddTruck(new CreateChannel("truck", rules)));
+        assertTrue(summary().contains("<h1 class='calm'>"));
+        alarmProbeC("fleet/truck");
+        String advice = health().advice(Kind.ALARMED_SENSOR);
+        assertTrue(
+                advice.contains("the service fleet, send a command of that service that calls ExcludeSensor"), advice);
+
+        String summary = summary();
+        assertTrue(
+                summary.contains("<h1 class=''><span>Nobody is convicted or suspended.</span>"
+                        + " <span>1 sensor is alarmed by a statistical test.</span></h1>"),
+                summary);
+        assertTrue(summary.contains("<b>0</b> convicted"));
+        assertTrue(
+                summary.substring(summary.indexOf("id='sensor-alarms'")).contains("fleet/truck: <bdi>c</bdi>"),
+                summary);
+    }
+
+    private String summary() {
+        ConsoleSnapshot snapshot = ConsoleSnapshot.read(bridge, Map.of(), START);
+        return new SummarySection(snapshot, new KeyNames(snapshot, false))
+                .html()
+                .toString();
+    }
+
+    @Test
     void fewQueriesNameTheOneFaultySensorOfAFleet() {
         for (int truck = 0; truck < MANY; truck++) {
             bridge.call(new AddTruck(new CreateChannel("truck-" + truck, rules)));
