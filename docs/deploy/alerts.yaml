@@ -189,8 +189,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The history of {{ $labels.instance }} lacks {{ $value }} batches, and cannot fetch them. Its log says what to do."
+      # KingCobraShareFillsUp covers the stores that only the group's limit binds, unless the group is open to any key.
       - alert: KingCobraStoreFillsUp
-        expr: quantile by (job, store) (0.5, kingcobra_stored_bytes{store!~"(history )?file system"} / kingcobra_capacity_bytes) > 0.4
+        expr: >-
+          quantile by (job, store) (0.5, kingcobra_stored_bytes{store!~"(history )?file system"} / kingcobra_capacity_bytes) > 0.4
+          unless (quantile by (job, store) (0.5, kingcobra_capacity_bytes)
+          >= on (job) group_left () quantile by (job) (0.5, kingcobra_capacity_bytes{store="all services"})
+          unless on (job) kingcobra_share_days_until_full{share="(open group)"} >= 0)
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -251,12 +256,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The group is ordering duplicate requests, or requests from keys that belong to no party. Check on the dashboard which replica leads at those times."
+      # The group itself measures the growth, and ignores bursts. So there is no "for", which would be too slow for a store that fills in minutes.
+      # The value is in seconds, and a warning looks 28 days ahead.
       - alert: KingCobraShareFillsUp
-        expr: quantile by (job, party) (0.5, kingcobra_party_stored_bytes / kingcobra_party_share_bytes) > 0.7
-        for: 5m
+        expr: >-
+          86400 * quantile by (job, share) (0.5, clamp_max(kingcobra_share_days_until_full, 9999))
+          and quantile by (job, share) (0.5, kingcobra_share_needs_room) > 0.5
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.party }} has filled {{ $value | humanizePercentage }} of its share of the storage. Run kingcobra govern clients, or raise the storage limit."
+          summary: >-
+            The share {{ $labels.share }} {{ if eq $value 0.0 }}is full{{ else if gt $value 2419200.0 }}is nearly full{{ else }}will be full in {{ $value | humanizeDuration }}{{ end }}.
+            A full share refuses new data.
+            With kingcobra govern set, raise storedMebibytesMax or the party's weight in storageWeights. If the group has the ledger, you can also shorten paymentRetention.
       - alert: KingCobraPartySuspended
         expr: quantile by (job, party) (0.5, kingcobra_party_suspended) > 0
         labels: {severity: warning}
@@ -287,7 +298,7 @@ groups:
         expr: job_subject:kingcobra_service_warnings:max{kind="alarmed_sensor"}
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "Statistics: the sensor {{ $labels.subject }} disagrees with the others. Repair it, or let the channel's owner exclude it."
+          summary: "Statistics: the sensor {{ $labels.subject }} disagrees with the others. Repair it, or exclude it: kingcobra status says how."
       - alert: KingCobraSensorSilent
         expr: job_subject:kingcobra_service_warnings:max{kind="silent_sensor"}
         for: 2m

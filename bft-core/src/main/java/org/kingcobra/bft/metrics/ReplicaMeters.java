@@ -31,6 +31,7 @@ import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.status.ReplicaMetrics.Phase;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestRecorder;
+import org.kingcobra.bft.status.ShareForecast;
 
 /**
  * Binds a replica to Micrometer: {@code new ReplicaMeters(server.metrics()).bindTo(registry)}. The application supplies
@@ -86,6 +87,7 @@ public final class ReplicaMeters implements MeterBinder {
             private final Set<Integer> peers = ConcurrentHashMap.newKeySet();
             private final Set<String> stores = ConcurrentHashMap.newKeySet();
             private final Set<String> parties = ConcurrentHashMap.newKeySet();
+            private final Set<String> shares = ConcurrentHashMap.newKeySet();
             private final FaultRecordMeters faults = new FaultRecordMeters(registry, tags);
 
             @Override
@@ -97,6 +99,13 @@ public final class ReplicaMeters implements MeterBinder {
             public void partyKnown(String party) {
                 if (parties.add(party)) {
                     bindParty(registry, party);
+                }
+            }
+
+            @Override
+            public void shareKnown(String share) {
+                if (shares.add(share)) {
+                    bindShare(registry, share);
                 }
             }
 
@@ -136,6 +145,26 @@ public final class ReplicaMeters implements MeterBinder {
         Gauge.builder("kingcobra.capacity.bytes", () -> usage.get().capacityBytes())
                 .description("Bytes that a store can hold")
                 .tags(tags.and("store", store))
+                .register(registry);
+    }
+
+    /** A share that no longer exists has no value. */
+    private void bindShare(MeterRegistry registry, String share) {
+        Supplier<Optional<ShareForecast>> forecast =
+                () -> Optional.ofNullable(metrics.shares().get(share));
+        Gauge.builder(
+                        "kingcobra.share.days.until.full",
+                        () -> forecast.get()
+                                .map(each -> each.daysUntilFull().orElse(Double.POSITIVE_INFINITY))
+                                .orElse(Double.NaN))
+                .description("Days until a share of the storage is full, at its present growth")
+                .tags(tags.and("share", share))
+                .register(registry);
+        Gauge.builder(
+                        "kingcobra.share.needs.room",
+                        () -> forecast.get().filter(ShareForecast::needsRoom).isPresent() ? 1 : 0)
+                .description("1 if a share of the storage will be full soon, or nearly is")
+                .tags(tags.and("share", share))
                 .register(registry);
     }
 

@@ -20,6 +20,6 @@ public record PartyUsage(
         long orderedBytes,
         long disputableBytes,
         boolean isSuspended) {
-    /** The parties of the group, in the order of their names. */
-    public record Listing(List<PartyUsage> parties) {}
+    /** The parties of the group, in the order of their names, and the forecasts for all shares. */
+    public record Listing(List<PartyUsage> parties, List<ShareForecast> shares) {}
 }

@@ -46,6 +46,9 @@ public interface ReplicaMetrics {
     /** What each party uses, by its name. It is empty in a group of one owner. */
     Map<String, PartyUsage> parties();
 
+    /** When each share of the storage will be full, by its name. */
+    Map<String, ShareForecast> shares();
+
     /** How long this replica's thread has worked for each party since its start, by the party's name. */
     Map<String, Duration> threadTime();
 
@@ -197,6 +200,9 @@ public interface ReplicaMetrics {
     interface MetricsListener {
         /** Is called at least once for each of the {@link #parties}. */
         default void partyKnown(String party) {}
+
+        /** Is called at least once for each of the {@link #shares}. */
+        default void shareKnown(String share) {}
 
         /** Is called once for each type of request, at its first execution. The names come from the services, never from a client. */
         default RequestRecorder requestKnown(RequestKind kind, String service, String request) {

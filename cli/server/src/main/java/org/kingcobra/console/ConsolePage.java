@@ -162,6 +162,7 @@ public final class ConsolePage {
         return Stream.of(
                         parties.flatMap(PartySections::proposals),
                         parties.map(PartySections::parties),
+                        new ShareSection(snapshot.shares(), snapshot.money().isPresent()).section(),
                         snapshot.status().flatMap(status -> new ServiceSection(status).section()),
                         Optional.of(new ReplicaSection(snapshot).section(activity)),
                         court.filter(state -> !state.members().isEmpty())

@@ -17,7 +17,9 @@ import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.console.ConsoleSnapshot.MoneyState;
@@ -95,7 +97,20 @@ public final class ConsoleReader {
                                 client.call(new RecentPayments(Optional.empty(), 0))
                                         .payments(),
                                 hasPartialView(client))),
-                Optional.empty());
+                Optional.empty(),
+                readShares(client));
+    }
+
+    /** The forecasts that a client may see. Among parties, only their own keys and viewers see any. */
+    public static List<ShareForecast> readShares(Client client) {
+        try {
+            return new GroupAuthority(client).forecasts();
+        } catch (RefusedException e) {
+            if (e.is(CoreStatus.NOT_THE_AUTHORITY)) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     /** Whether some accounts and cases are hidden from a client. Only a reader of all accounts may see the authority's. */

@@ -15,6 +15,7 @@ import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.GroupStatus;
+import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.court.CourtCase;
 import org.kingcobra.court.CourtCommands.Lifted;
 import org.kingcobra.court.MemberRecord;
@@ -38,6 +39,7 @@ import org.kingcobra.mac.Supply;
  * @param channels the {@value ConsoleReader#CHANNELS_MAX} that matter most; {@code health} lists more
  * @param money empty if the group has no ledger
  * @param parties empty in a group of one owner
+ * @param shares empty in a group of parties, unless the reader has a party's own key or is its viewer
  */
 public record ConsoleSnapshot(
         Digest group,
@@ -49,7 +51,8 @@ public record ConsoleSnapshot(
         ServiceHealth health,
         List<ChannelState> channels,
         Optional<MoneyState> money,
-        Optional<PartyState> parties) {
+        Optional<PartyState> parties,
+        List<ShareForecast> shares) {
     /**
      * The court's records.
      *
@@ -153,18 +156,19 @@ public record ConsoleSnapshot(
                         List.of()),
                 List.of(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** Adds the replicas' own reports, from {@code Clients.status}. */
     public ConsoleSnapshot withStatus(GroupStatus reports) {
         return new ConsoleSnapshot(
-                group, names, readAt, Optional.of(reports), replicas, court, health, channels, money, parties);
+                group, names, readAt, Optional.of(reports), replicas, court, health, channels, money, parties, shares);
     }
 
     /** Adds the parties. */
     public ConsoleSnapshot withParties(PartyState state) {
         return new ConsoleSnapshot(
-                group, names, readAt, status, replicas, court, health, channels, money, Optional.of(state));
+                group, names, readAt, status, replicas, court, health, channels, money, Optional.of(state), shares);
     }
 }

@@ -112,7 +112,12 @@ final class SummarySection {
                 isCalm && snapshot.readAt().isPresent() ? "calm" : "",
                 Html.joined(" ", headline().stream().map(sentence -> Html.of("<span>{}</span>", sentence))),
                 facts,
-                new WarningList(snapshot.health(), names).html(),
+                new WarningList(
+                                new ShareSection(
+                                        snapshot.shares(), snapshot.money().isPresent()),
+                                snapshot.health(),
+                                names)
+                        .html(),
                 Html.when(
                         !isCalm
                                 || court.filter(state -> !losers(state).isEmpty())

@@ -3,12 +3,13 @@ package org.kingcobra.console;
 import java.util.List;
 
 /** The warnings at the top of the overview. They have none of the colours of evidence, because they accuse nobody. */
-record WarningList(ServiceHealth health, KeyNames names) {
+record WarningList(ShareSection shares, ServiceHealth health, KeyNames names) {
     private static final int SHOWN = 2;
 
     Html html() {
         return Html.of(
-                "<div id='warnings'>{}</div>",
+                "<div id='warnings'>{}{}</div>",
+                shares.warnings(),
                 health.warningsByKind().entrySet().stream().map(each -> card(each.getKey(), each.getValue())));
     }
 

@@ -20,6 +20,7 @@ import org.kingcobra.bft.internal.execution.governance.ReplicaStarts;
 import org.kingcobra.bft.internal.execution.governance.Sanctions;
 import org.kingcobra.bft.internal.execution.governance.ServiceVersions;
 import org.kingcobra.bft.internal.execution.governance.SettingVotes;
+import org.kingcobra.bft.internal.execution.governance.ShareGrowth;
 import org.kingcobra.bft.internal.execution.governance.Shares;
 import org.kingcobra.bft.internal.execution.governance.StorageLimit;
 import org.kingcobra.bft.internal.execution.session.ClientTable;
@@ -60,6 +61,7 @@ final class CoreState {
     final PermittedClients permitted;
     final UserCommandIds userCommands;
     final Shares shares;
+    final ShareGrowth growth;
     final FormerPartyCleanup sweeps;
     final Erasure erasure;
     final Approvals approvals;
@@ -93,6 +95,7 @@ final class CoreState {
         permitted = new PermittedClients(genesis, governed, configurations, parties, permits);
         userCommands = new UserCommandIds(space, parties::clientOf, permits.quota());
         shares = new Shares(governed, configurations, parties, permits, permitted);
+        growth = new ShareGrowth(space, configurations, parties, permitted, shares);
         StorageUsage.of(journal).declareIn(space); // A successor group shares the journal, and so takes the table over.
         sweeps = new FormerPartyCleanup(governed, parties);
         approvals = new Approvals(governed, configurations);
@@ -148,6 +151,7 @@ final class CoreState {
         space.work().start(Long.MAX_VALUE);
         convictions.batches.add(batch);
         userCommands.expire(time.get().nowMicros());
+        growth.endBatch(time.get().nowMicros());
         Memberships now = memberships.get();
         if (now.last().configuredAt() == sequence) {
             sanctions.countConfirmations();
@@ -171,8 +175,10 @@ final class CoreState {
         clients.beginBatch(sequence);
     }
 
-    List<PartyUsage> partyUsage() {
-        return parties.usage(space.journal(), shares);
+    PartyUsage.Listing usage() {
+        return new PartyUsage.Listing(
+                parties.usage(space.journal(), shares),
+                growth.forecasts(time.get().nowMicros()));
     }
 
     FaultRecord faultRecord() {

@@ -45,6 +45,7 @@ import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.bft.status.Split;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,6 +104,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile StateTime time = StateTime.NONE;
     private volatile SortedMap<String, Usage> storage = ImmutableSortedMap.of();
     private volatile Map<String, PartyUsage> parties = Map.of();
+    private volatile Map<String, ShareForecast> shares = Map.of();
     private volatile Map<String, Duration> threadTime = Map.of();
     private volatile FaultRecord faultRecord = new FaultRecord(List.of(), List.of(), 0);
     private volatile long readingMicros;
@@ -279,15 +281,22 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     /** Any thread may call this. */
-    void used(List<PartyUsage> usage, Map<String, Duration> byParty) {
+    void used(PartyUsage.Listing usage, Map<String, Duration> byParty) {
         threadTime = byParty;
-        parties = Maps.uniqueIndex(usage, PartyUsage::party);
+        parties = Maps.uniqueIndex(usage.parties(), PartyUsage::party);
+        shares = Maps.uniqueIndex(usage.shares(), ShareForecast::share);
+        listeners.forEach(listener -> shares.keySet().forEach(listener::shareKnown));
         listeners.forEach(listener -> parties.keySet().forEach(listener::partyKnown));
     }
 
     @Override
     public Map<String, PartyUsage> parties() {
         return parties;
+    }
+
+    @Override
+    public Map<String, ShareForecast> shares() {
+        return shares;
     }
 
     @Override
@@ -789,6 +798,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         listener.faultRecordKnown(faultRecord);
         storage.keySet().forEach(listener::storeKnown);
         parties.keySet().forEach(listener::partyKnown);
+        shares.keySet().forEach(listener::shareKnown);
         progressByReplica.keySet().stream().filter(peer -> peer != replicaId).forEach(listener::peerKnown);
     }
 }

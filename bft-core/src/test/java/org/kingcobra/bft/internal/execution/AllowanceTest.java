@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.testing.ServiceHarness.identity;
@@ -42,6 +43,7 @@ import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.status.PartyUsage;
+import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Anybody can sign up at each of four parties. A share holds 224 KiB, and an allowance 16 KiB. */
@@ -219,6 +221,28 @@ class AllowanceTest {
     private static void assertNames(Enum<?> reason, Answer<?> answer) {
         RefusedException refusal = assertThrows(RefusedException.class, answer::orThrow);
         assertTrue(refusal.is(reason) || refusal.reply().text().contains(reason.name()), answer::toString);
+    }
+
+    @Test
+    void theGroupForecastsEachShareAndShowsItOnlyToThePartiesOwnKeys() {
+        group.advance(Duration.ofDays(8));
+        for (int day = 0; day < 8; day++) {
+            group.client("bolt").call(new Store(10_000));
+            group.advance(Duration.ofDays(1));
+        }
+        List<ShareForecast> shares = as("acme").forecasts();
+        assertEquals(
+                List.of("acme", "bolt", "cedar", "delta", ShareForecast.AUTHORITY),
+                Lists.transform(shares, ShareForecast::share));
+        assertEquals(List.of(false, true, false, false, false), Lists.transform(shares, ShareForecast::needsRoom));
+        assertEquals(
+                (SHARE_BYTES - storedBytes().get(1)) / 10_048.0,
+                shares.get(1).daysUntilFull().orElseThrow(),
+                0.1);
+        assertThrows(RefusedException.class, () -> new GroupAuthority(signUp("bolt")).forecasts());
+
+        setWeights("acme:1,bolt:9,cedar:1,delta:1");
+        assertFalse(as("acme").forecasts().get(1).needsRoom());
     }
 
     @Test

@@ -6,6 +6,8 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import java.io.PrintWriter;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,11 +33,13 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.GroupStatus;
+import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.bft.status.Split;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.console.ConsoleReader;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.PartyState;
 import org.kingcobra.console.ServiceHealth;
@@ -72,6 +76,7 @@ public final class StatusCommand extends Subcommand {
     private boolean isJson;
 
     private boolean hasReadDetections;
+    private List<ShareForecast> shares = List.of();
 
     /** It shows how slow this process is. */
     private Duration longestPoll = Duration.ZERO;
@@ -86,6 +91,7 @@ public final class StatusCommand extends Subcommand {
             List<ReplicaJson> replicas,
             List<StatusDetections.Detection> detections,
             boolean detectionsRead,
+            List<ShareJson> shares,
             List<String> notes) {}
 
     private record ReplicaJson(
@@ -109,6 +115,20 @@ public final class StatusCommand extends Subcommand {
             Optional<CatchUpJson> catchUp,
             List<ServiceJson> services) {}
 
+    private record ShareJson(
+            String name, long storedBytes, long capacityBytes, Optional<BigDecimal> daysUntilFull, boolean needsRoom) {
+        ShareJson(ShareForecast share) {
+            this(
+                    share.share(),
+                    share.storedBytes(),
+                    share.capacityBytes(),
+                    share.daysUntilFull().stream()
+                            .mapToObj(days -> BigDecimal.valueOf(days).setScale(4, RoundingMode.DOWN))
+                            .findFirst(),
+                    share.needsRoom());
+        }
+    }
+
     private record ServiceJson(String name, int tag) {}
 
     private record CatchUpJson(String stage, long done, long total) {
@@ -121,20 +141,17 @@ public final class StatusCommand extends Subcommand {
 
     @Override
     public Integer call() throws UsageException, InterruptedException {
-        if (timeoutMillis < 1) {
-            throw new UsageException("invalid --timeout-ms: expected at least 1, got " + timeoutMillis);
-        } else if (waitSeconds < 0) {
-            throw new UsageException("invalid --wait: expected 0 or more seconds, got " + waitSeconds);
-        }
+        checkOptions();
         GroupConfig config = group.load();
         Identity identity = reader.identityOrNew(config, this::warn);
         GroupStatus status = poll(config, identity);
-        List<String> notes = new ArrayList<>(StorageLines.of(status));
+        List<String> notes = new ArrayList<>();
         StatusDetections detections = new StatusDetections(notes::add);
         Optional<FaultRecord> record = status.faultsStillTolerated() < 0
                         || status.split().filter(Split::isOfTheService).isPresent()
                 ? Optional.empty()
                 : readRecord(config, identity, status, detections, notes);
+        notes.addAll(0, StorageLines.of(status, shares));
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
         detections.addTestimony(status, convicted);
         StatusAdvice advice = new StatusAdvice(status, config.historyId());
@@ -161,6 +178,7 @@ public final class StatusCommand extends Subcommand {
                     Lists.transform(status.replicas(), each -> replicaJson(each, record)),
                     detections.all(),
                     hasReadDetections,
+                    Lists.transform(shares, ShareJson::new),
                     Stream.concat(services.lines(), notes.stream()).toList());
             out().print(JsonOutput.of(json) + "\n");
         } else {
@@ -179,6 +197,14 @@ public final class StatusCommand extends Subcommand {
         return ready == status.replicas().size() && !advice.hasFindings() && convicted.isEmpty()
                 ? ExitCode.OK
                 : ExitCode.FOUND_WRONG;
+    }
+
+    private void checkOptions() throws UsageException {
+        if (timeoutMillis < 1) {
+            throw new UsageException("invalid --timeout-ms: expected at least 1, got " + timeoutMillis);
+        } else if (waitSeconds < 0) {
+            throw new UsageException("invalid --wait: expected 0 or more seconds, got " + waitSeconds);
+        }
     }
 
     /**
@@ -219,6 +245,7 @@ public final class StatusCommand extends Subcommand {
             detections.addReplicas(record);
             String party = config.chain().newest().parties().getOrDefault(client.key(), "");
             try {
+                shares = ConsoleReader.readShares(client);
                 if (!config.chain().newest().parties().isEmpty()) {
                     PartyState.usageFor(client).forEach(usage -> detections.addParty(usage, status));
                 }

@@ -4,6 +4,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Streams;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -13,6 +14,9 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ShareForecast;
+import org.kingcobra.console.ShareSection;
+import org.kingcobra.mac.Ledger;
 
 /** The lines of {@code status} that say how full the services and the disks are. */
 final class StorageLines {
@@ -26,18 +30,35 @@ final class StorageLines {
 
     private StorageLines() {}
 
-    static List<String> of(GroupStatus status) {
+    /** The shares are empty if they could not be read. */
+    static List<String> of(GroupStatus status, List<ShareForecast> shares) {
         SortedMap<Integer, SortedMap<String, Usage>> byReplica = new TreeMap<>();
         status.replicas()
                 .forEach(member -> member.report()
                         .map(GroupStatus.SelfReport::storage)
                         .filter(stores -> !stores.isEmpty())
                         .ifPresent(stores -> byReplica.put(member.id(), stores)));
-        return of(byReplica, status::votes);
+        boolean hasLedger = status.replicas().stream()
+                        .filter(GroupStatus.MemberStatus::votes)
+                        .flatMap(voter -> voter.report().stream())
+                        .filter(report -> report.services().stream()
+                                .anyMatch(service -> service.name().equals(Ledger.NAME)))
+                        .count()
+                > status.size().f();
+        boolean isForecast = !shares.isEmpty() && !shares.get(0).share().equals(ShareForecast.OPEN_GROUP);
+        return Stream.concat(
+                        of(byReplica, status::votes, isForecast).stream(),
+                        new ShareSection(shares, hasLedger).lines().stream())
+                .toList();
     }
 
-    /** A store counts if most voters report it, and then by the median. So a faulty replica cannot change the picture. */
-    static List<String> of(SortedMap<Integer, SortedMap<String, Usage>> byReplica, Predicate<Integer> votes) {
+    /**
+     * A store counts if most voters report it, and then by the median. So a faulty replica cannot change the picture.
+     *
+     * @param isForecast whether the forecasts replace the advice on stores that only the group's limit binds
+     */
+    static List<String> of(
+            SortedMap<Integer, SortedMap<String, Usage>> byReplica, Predicate<Integer> votes, boolean isForecast) {
         long voters = byReplica.keySet().stream().filter(votes).count();
         ListMultimap<String, Usage> reports =
                 MultimapBuilder.treeKeys().arrayListValues().build();
@@ -64,15 +85,14 @@ final class StorageLines {
                 advice.add("replica " + replicaId + ": its disk is " + usage.percent() + " % full. Enlarge it.");
             }
         }));
+        List<Usage> wholes = reports.get(ReplicaMetrics.ALL_SERVICES);
+        long forecastBytes = isForecast && !wholes.isEmpty() ? median(wholes).capacityBytes() : Long.MAX_VALUE;
         List<String> services = new ArrayList<>();
         reports.asMap().forEach((name, all) -> {
-            Usage median = all.stream()
-                    .sorted(Comparator.comparingLong(Usage::percent).thenComparingLong(Usage::bytes))
-                    .toList()
-                    .get(all.size() / 2);
+            Usage median = median(all);
             if (2L * all.size() > voters && (median.bytes() > 0 || name.equals(ReplicaMetrics.ALL_SERVICES))) {
                 services.add(name + " " + describe(median));
-                if (median.percent() >= SERVICE_PERCENT) {
+                if (median.percent() >= SERVICE_PERCENT && median.capacityBytes() < forecastBytes) {
                     advice.add(name + ": " + median.percent()
                             + " % full, and a single client can use only about half of the capacity. See"
                             + " docs/explanation/state-on-disk.md.");
@@ -85,6 +105,13 @@ final class StorageLines {
                         line("history disks: ", historyDisks),
                         advice.stream())
                 .toList();
+    }
+
+    private static Usage median(Collection<Usage> all) {
+        return all.stream()
+                .sorted(Comparator.comparingLong(Usage::percent).thenComparingLong(Usage::bytes))
+                .toList()
+                .get(all.size() / 2);
     }
 
     private static Stream<String> line(String title, List<String> parts) {

@@ -38,7 +38,20 @@ class StorageLinesTest {
                         "disks: replica 3 90 % of 10 GiB",
                         "replica 3: its disk is 90 % full. Enlarge it.",
                         "orders: 50 % full, and a single client can use only about half of the capacity. See docs/explanation/state-on-disk.md."),
-                StorageLines.of(reports, id -> id < 4));
+                StorageLines.of(reports, id -> id < 4, /* isForecast= */ false));
+    }
+
+    @Test
+    void aForecastReplacesTheAdviceExceptOnAServicesOwnCapacity() {
+        Usage half = new Usage(4 * GIB, 8 * GIB);
+        SortedMap<Integer, SortedMap<String, Usage>> reports = ImmutableSortedMap.of(
+                0,
+                ImmutableSortedMap.of(
+                        ReplicaMetrics.ALL_SERVICES, half, "ledger", half, "small", new Usage(GIB, 2 * GIB)));
+        List<String> lines = StorageLines.of(reports, id -> true, /* isForecast= */ true);
+        assertEquals(
+                List.of("stored", "small"),
+                lines.stream().map(line -> line.substring(0, line.indexOf(':'))).toList());
     }
 
     @Test
@@ -50,6 +63,6 @@ class StorageLinesTest {
                 List.of(
                         "history disks: replica 2 80 % of 10 GiB",
                         "replica 2: its history disk is 80 % full, and the replica stops voting when it is full. Enlarge it, or set --history-max-size."),
-                StorageLines.of(byReplica, id -> false));
+                StorageLines.of(byReplica, id -> false, /* isForecast= */ false));
     }
 }

@@ -92,6 +92,7 @@ class AlertRulesTest {
                 .omitEmptyStrings()
                 .splitToStream(alerts)
                 .map(alert -> alert.replace(":", "\",party=\"")
+                        .replace("#", "\",share=\"")
                         .replace("@", "\",subject=\"")
                         .replace("*", "(see kingcobra status)"))
                 .map(alert -> "{labels: '{alertname=\"KingCobra" + alert + "\"}', value: 1}")
@@ -103,7 +104,7 @@ class AlertRulesTest {
                   - interval: 1m
                     input_series: [%s]
                     promql_expr_test:
-                      - expr: group by (alertname, party, subject) (ALERTS{severity=~"%s",alertstate="firing"})
+                      - expr: group by (alertname, party, share, subject) (ALERTS{severity=~"%s",alertstate="firing"})
                         eval_time: 10m
                         exp_samples: [%s]
                 """.formatted(String.join(", ", series), severity, samples));
@@ -194,13 +195,29 @@ class AlertRulesTest {
     }
 
     @Test
-    void anAlertNamesAPartyWhoseShareFillsUp() throws Exception {
-        for (int party = 0; party < 2; party++) {
-            String labels = "job=\"kingcobra\",instance=\"r0\",party=\"p" + party + "\"";
-            add("kingcobra_party_stored_bytes", labels, (69 + 2 * party) + "x10");
-            add("kingcobra_party_share_bytes", labels, "100x10");
+    void anAlertNamesAShareThatFillsUpAndOneReplicaOfFourCanNeitherRaiseNorHideIt() throws Exception {
+        for (int id = 0; id < 4; id++) {
+            for (String party : List.of("p0", "p1")) {
+                String labels = "job=\"kingcobra\",instance=\"r" + id + "\",share=\"" + party + "\"";
+                boolean fills = party.equals("p1") != (id == 0);
+                // The last samples suffice, because a share can fill in minutes.
+                add("kingcobra_share_days_until_full", labels, "Inf ".repeat(10) + (fills ? "0.01" : "Inf"));
+                add("kingcobra_share_needs_room", labels, "0x9 " + (fills ? 1 : 0));
+            }
         }
-        assertFiring("warning", "ShareFillsUp:p1");
+        assertFiring("warning", "ShareFillsUp#p1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"(owner), 100, ''", "(owner), 99, StoreFillsUp", "(open group), 100, StoreFillsUp"})
+    void aHalfFullStoreWarnsOnlyWhereTheForecastDoesNotApply(String share, int capacity, String alerts)
+            throws IOException {
+        String replica = "job=\"kingcobra\",instance=\"r0\",";
+        add("kingcobra_stored_bytes", replica + "store=\"orders\"", "50x10");
+        add("kingcobra_capacity_bytes", replica + "store=\"orders\"", capacity + "x10");
+        add("kingcobra_capacity_bytes", replica + "store=\"all services\"", "100x10");
+        add("kingcobra_share_days_until_full", replica + "share=\"" + share + "\"", "Inf ".repeat(10) + "Inf");
+        assertFiring("warning", alerts);
     }
 
     @ParameterizedTest

@@ -124,6 +124,7 @@ class RunningGroupIT {
             runTheClient();
             awaitText(monitor, "/metrics", "owner=\"named\",replica=\"3\",subject=\"forecast\"} 1.0");
             awaitText(monitor, "/metrics", "kingcobra_faults_tolerated{replica=\"3\"} 1.0");
+            awaitText(monitor, "/metrics", "kingcobra_share_needs_room{replica=\"3\",share=\"(owner)\"} 0.0");
             String scraped = get(monitor, "/metrics");
             assertEquals(
                     Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));

@@ -1,0 +1,95 @@
+package org.kingcobra.console;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.status.ShareForecast;
+import org.kingcobra.console.ConsolePage.Section;
+
+/** Says when each share of the storage will be full, and what to do. The console and {@code status} use the same words. */
+public record ShareSection(List<ShareForecast> shares, boolean hasLedger) {
+    private static final long SECONDS_PER_DAY = 86_400;
+    private static final long DAYS_MAX = 9_999;
+
+    /** The lines of {@code status}: one for each share, and one for each warning. */
+    public List<String> lines() {
+        return Stream.concat(
+                        shares.stream()
+                                .map(each -> "share " + each.share() + ": " + each.percent() + " % of "
+                                        + Html.bytes(each.capacityBytes()) + ", " + outlook(each) + growth(each)),
+                        shares.stream()
+                                .filter(ShareForecast::needsRoom)
+                                .map(each -> headline(each) + ". " + advice(each)))
+                .toList();
+    }
+
+    /** The warnings for the top of the overview. */
+    Stream<Html> warnings() {
+        return shares.stream()
+                .filter(ShareForecast::needsRoom)
+                .map(each -> Html.of(
+                        "<div class='warning' id='share-{}'><div><h3>{}</h3><div>{} % of {} is taken{}</div><small>{}</small></div></div>",
+                        shares.indexOf(each),
+                        headline(each),
+                        each.percent(),
+                        Html.bytes(each.capacityBytes()),
+                        growth(each),
+                        advice(each)));
+    }
+
+    Optional<Section> section() {
+        List<List<Html>> rows = shares.stream()
+                .map(each -> List.of(
+                        Html.of("<b><bdi>{}</bdi></b>", each.share()),
+                        Html.used(each.storedBytes(), each.capacityBytes(), Html::bytes),
+                        Html.of("{}{}", outlook(each), growth(each))))
+                .toList();
+        return rows.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Section(
+                        "storage",
+                        "Storage",
+                        "A full share refuses new data. The forecast assumes that it keeps its present growth.",
+                        Html.table(List.of("Share", "Stored", "Forecast"), rows)));
+    }
+
+    private static String headline(ShareForecast share) {
+        String subject = switch (share.share()) {
+            case ShareForecast.OWNER, ShareForecast.OPEN_GROUP -> "The store";
+            case ShareForecast.AUTHORITY -> "The authority's share";
+            default -> "The share of " + share.share();
+        };
+        double days = share.daysUntilFull().orElse(Double.POSITIVE_INFINITY);
+        if (days == 0) {
+            return subject + " is full";
+        }
+        return subject + (share.growsFast() ? " will be " + outlook(share) : " is nearly full");
+    }
+
+    private String advice(ShareForecast share) {
+        boolean isOfParty = !List.of(ShareForecast.OWNER, ShareForecast.OPEN_GROUP, ShareForecast.AUTHORITY)
+                .contains(share.share());
+        return "A full share refuses new " + (hasLedger ? "payments and other data" : "data")
+                + ". With 'kingcobra govern set', raise storedMebibytesMax"
+                + (isOfParty ? " or the party's weight in storageWeights" : "")
+                + (hasLedger ? ", or shorten paymentRetention" : "") + ". See docs/how-to/raise-limits.md.";
+    }
+
+    private static String outlook(ShareForecast share) {
+        if (share.daysUntilFull().isEmpty()) {
+            return "not growing";
+        }
+        double days = share.daysUntilFull().getAsDouble();
+        if (days > DAYS_MAX) {
+            return "full in more than " + Html.count(DAYS_MAX, "day");
+        }
+        return days == 0 ? "full" : "full in " + Html.span(Duration.ofSeconds(Math.round(days * SECONDS_PER_DAY)));
+    }
+
+    private static String growth(ShareForecast share) {
+        return share.grownBytes() > 0
+                ? " (grew by " + Html.bytes(share.grownBytes()) + " in " + Html.span(share.window()) + ")"
+                : "";
+    }
+}
