@@ -146,7 +146,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
     }
 
     @Override
-    public Optional<Authority> authority() {
+    public Optional<Authority> authority(List<ClientId> clients, RandomStream random) {
         return Optional.of(authorityOf(test.partyNames()));
     }
 

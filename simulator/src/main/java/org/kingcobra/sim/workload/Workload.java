@@ -3,11 +3,13 @@ package org.kingcobra.sim.workload;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.session.OperationText;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * The services of a run, and the operations that its clients send. Equal settings must give equal sessions.
@@ -55,8 +57,11 @@ public interface Workload {
     /**
      * The group's authority, whose keys are {@link #identity identities} of clients. If it has parties, they run the replicas
      * in turn, and must permit the other clients. A scenario that reconfigures the group has its own authority instead.
+     *
+     * @param clients the keys of the run's clients
+     * @param random lets the authority vary from run to run
      */
-    default Optional<Authority> authority() {
+    default Optional<Authority> authority(List<ClientId> clients, RandomStream random) {
         return Optional.empty();
     }
 

@@ -28,8 +28,8 @@ final class MoneyBugs {
                         "only the sender's coins are merged, so gifts make a payment as costly as an opponent likes",
                         new Edit(
                                 MAC + "CoinBook",
-                                "if (free.size() > allowed) {",
-                                "if (free.size() > allowed && holder.equals(call.client())) {")),
+                                "if (free.size() > Ledger.COINS_MAX) {",
+                                "if (free.size() > Ledger.COINS_MAX && holder.equals(call.client())) {")),
                 bug(
                         "payout-pays-what-it-has",
                         "a payout above the balance succeeds, and pays less",
@@ -39,11 +39,22 @@ final class MoneyBugs {
                                 "payout.reference()), Math.min(payout.amount(), coins.account(ownAccount(call)).free()),")),
                 bug(
                         "quota-refuses-a-settlement",
-                        "a full storage quota refuses payments, releases and refunds",
+                        "a full storage quota refuses releases, refunds and payouts",
                         new Edit(
                                 MAC + "CoinBook",
                                 "return call.withoutQuota(() -> {",
                                 "return Optional.<R>empty().orElseGet(() -> {")),
+                bug(
+                        "quota-refuses-a-release",
+                        "a full storage quota refuses the partial release of an escrow",
+                        new Edit(
+                                MAC + "EscrowBook",
+                                "return coins.settle(call, posting -> {\n            Coin coin = escrow.coin",
+                                "return coins.post(call, posting -> {\n            Coin coin = escrow.coin")),
+                bug(
+                        "full-quota-takes-payments",
+                        "no quota refuses a payment, so the ledger grows beyond its capacity",
+                        new Edit(MAC + "CoinBook", "call.requireQuota(0);", "")),
                 bug(
                         "service-payment-accuses",
                         "a service's payment counts as a double spend of its payer",
@@ -78,11 +89,22 @@ final class MoneyBugs {
                 bug(
                         "late-bill-backdated",
                         "the payment of a late timer has its due time, so a period that has ended changes",
-                        new Edit(MAC + "HopLog", "call.now().plus(call.lateness())", "call.now()")),
+                        new Edit(MAC + "HopLog", "call.agreedTime()", "call.now()")),
                 bug(
-                        "flood-erases-other-payments",
-                        "a sender without room displaces any sender's payments",
-                        new Edit(MAC + "HopLog", "bySender.withPrefix(call.quotaAccount())", "bySender")),
+                        "payment-removed-early",
+                        "the timer removes payments that are half as old as the retention",
+                        new Edit(MAC + "HopLog", "minus(retention.get())", "minus(retention.get().dividedBy(2))")),
+                bug(
+                        "expired-payments-stay",
+                        "the timer that removes expired payments runs only once",
+                        new Edit(
+                                MAC + "HopLog",
+                                "REMOVALS_PER_RUN) {\n            scheduleRemoval(call);",
+                                "REMOVALS_PER_RUN) {")),
+                bug(
+                        "shorter-retention-ignored",
+                        "a shorter retention does not move the timer that removes expired payments",
+                        new Edit(MAC + "HopLog", "(changed, call) -> scheduleRemoval(call)", "(changed, call) -> {}")),
                 bug(
                         "statement-hides-a-gap",
                         "a statement does not report the forgotten lines before its last one",
@@ -90,7 +112,29 @@ final class MoneyBugs {
                 bug(
                         "period-misses-its-first-moment",
                         "statements and past balances count a payment at the given time as earlier",
-                        new Edit(MAC + "HopLog", "payment.time().isBefore(time)", "!payment.time().isAfter(time)")));
+                        new Edit(MAC + "StatementBook", "time.isBefore(from)", "!time.isAfter(from)")),
+                bug(
+                        "open-period-answered",
+                        "the ledger gives the balance at a time that has not come",
+                        new Edit(MAC + "LedgerService", "access.reader().requireReached(query.time());", "")),
+                bug(
+                        "line-without-its-event",
+                        "only the payee's line of a payment has an event",
+                        new Edit(
+                                MAC + "CoinBook",
+                                "long line = account.newest().line();",
+                                "long line = account.newest().line(); if (payment.effectOn(key) < 0) { return; }")),
+                bug(
+                        "auditor-reads-events",
+                        "a mint that only audits receives the events of all accounts",
+                        new Edit(MAC + "LedgerService", "accessOf(reader)::allowsInFull", "accessOf(reader)::allows")),
+                bug(
+                        "recent-payments-omit-lines",
+                        "a party's list of recent payments omits those that its customers have received from others",
+                        new Edit(
+                                MAC + "HopLog",
+                                "partiesOf(payment.from(), payment.receiver(), call)",
+                                "partiesOf(payment.from(), payment.from(), call)")));
     }
 
     static List<PlantedBug> parties() {

@@ -29,15 +29,12 @@ class MoneyWorkloadsTest {
         assertEquals(report.trace(), Simulation.run(scenario).trace());
     }
 
-    /** Such a group lists and revokes no key. Only the model itself asks for forgotten payments. */
+    /** This workload revokes no key. */
     @Test
     @Tag("nightly")
-    void theLedgerGivesEachRefusalThatAGroupWithoutPartiesAllows() {
-        Set<LedgerStatus> missing = EnumSet.complementOf(EnumSet.of(
-                LedgerStatus.RECEIVER_REVOKED,
-                LedgerStatus.SIGNER_REVOKED,
-                LedgerStatus.PAYEE_UNKNOWN,
-                LedgerStatus.PAYMENT_UNKNOWN));
+    void theLedgerGivesEachRefusalThatNeedsNoRevokedKey() {
+        Set<LedgerStatus> missing =
+                EnumSet.complementOf(EnumSet.of(LedgerStatus.RECEIVER_REVOKED, LedgerStatus.SIGNER_REVOKED));
         for (long seed = 0; seed < 200 && !missing.isEmpty(); seed++) {
             SimReport report = Simulation.run(Simulation.generate(seed, 4, "ledger"));
             assertEquals(List.of(), report.violations(), report.scenario()::toString);

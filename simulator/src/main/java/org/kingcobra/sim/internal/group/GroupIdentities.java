@@ -80,8 +80,9 @@ final class GroupIdentities {
         int spares = shape.deployment().spareReplicas();
         int voters = replicas.size() - spares - shape.deployment().standbys();
         List<ClientId> ids = replicas.stream().map(Identity::id).toList();
-        Optional<Authority> own =
-                shape.workload().authority().filter(any -> !shape.deployment().reconfigures());
+        Optional<Authority> own = shape.workload()
+                .authority(clients.stream().map(Identity::id).toList(), RandomStream.named(seed, "authority"))
+                .filter(any -> !shape.deployment().reconfigures());
         boolean needsAuthority =
                 shape.deployment().reconfigures() || shape.workload().isUpgraded();
         authority = own.map(held -> clients.stream()

@@ -4,6 +4,7 @@ import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
 
 import com.google.common.collect.Iterables;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,8 +53,10 @@ import org.kingcobra.sim.random.RandomStream;
 final class Commerce {
     static final Identity ARBITER = ServiceHarness.identity("arbiter");
 
-    /** A few dozen commands fill a quota of this capacity. */
-    private static final long LEDGER_BYTES = 256 << 10;
+    /** A flood fills a party's share of this capacity. Honest business does not, because its payments leave with the retention. */
+    private static final long LEDGER_BYTES = 1 << 20;
+
+    private static final Duration RETENTION = Duration.ofDays(1);
 
     /** The hostile sellers undercut the only honest one in this type, and never answer. */
     private static final TypeId SHOP = new TypeId(4);
@@ -99,7 +102,8 @@ final class Commerce {
     }
 
     static List<Mount> mounts() {
-        LedgerConfiguration money = LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000);
+        LedgerConfiguration money =
+                LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000).withRetention(RETENTION);
         return List.of(
                 Services.mount(Ledger.TAG, Ledger.NAME, service -> {
                     service.capacity(LEDGER_BYTES);
@@ -262,13 +266,13 @@ final class Commerce {
     /** The hostile party sends dust and fills its storage quota, and the bystander does business at once. */
     void hoard() {
         oracle.expectFullQuota(oracle.balances.partyOf(traders.get(0).id()));
+        fillingAttack.sendDust(random.pick(List.of(bystander, shop)).id());
         if (random.below(3) == 0) {
             fillingAttack.floodAccounts();
         }
         if (random.below(3) == 0) {
             fillingAttack.floodEscrows();
         }
-        fillingAttack.sendDust(random.pick(List.of(bystander, shop)).id());
         serveBystander();
     }
 

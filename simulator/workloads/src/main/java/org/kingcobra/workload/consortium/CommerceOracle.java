@@ -41,6 +41,7 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerEvents.Sent;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.Buy;
@@ -68,6 +69,7 @@ import org.kingcobra.sim.report.SimReport;
 final class CommerceOracle {
     private static final ImmutableMap<String, RecordCodec<?>> EVENTS = Maps.uniqueIndex(
             Stream.of(
+                            Sent.class,
                             Received.class,
                             RequestOpened.class,
                             RequestClosed.class,

@@ -239,7 +239,6 @@ final class SignUpAttack {
         }
     }
 
-    /** A payment is never refused, so that flood ends by its count. */
     private void flood(Identity vandal, Resource resource) {
         boolean isAdmitted = true;
         for (int i = 0; isAdmitted && i < FLOOD_COMMANDS_MAX; i++) {

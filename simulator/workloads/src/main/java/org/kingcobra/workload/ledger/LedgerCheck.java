@@ -54,7 +54,7 @@ final class LedgerCheck implements Check {
             if (!hasFailed && event instanceof Executed executed) {
                 onExecuted(executed);
             } else if (!hasFailed && event instanceof RunEnded ended && reference != null) {
-                model.audit(new LedgerView(reference));
+                model.audit.run(new LedgerView(reference));
                 ended.replicas().stream()
                         .filter(ReplicaState::hasAllPages)
                         .flatMap(replica -> replica.executor().stream())

@@ -8,8 +8,10 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +30,9 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
@@ -40,12 +42,28 @@ import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
+import org.kingcobra.mac.LedgerEvents.Posted;
 import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerEvents.Sent;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.CoinCondition;
+import org.kingcobra.mac.LedgerQueries.EscrowPage;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.EscrowsOfAccount;
+import org.kingcobra.mac.LedgerQueries.HeldByKey;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HopPage;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.KeyHoldings;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.LedgerQueries.ReceiptPage;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
+import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
@@ -57,27 +75,40 @@ final class LedgerModel {
     private static final int OPERATIONS_PER_AUDIT = 64;
     private static final int STORY_LINES = 8;
 
+    final LedgerSetup setup;
+    final ModelRetention retention;
     final ModelAccounts accounts;
     final ModelCoins coins;
     final ModelTrails trails;
     final ModelEscrows escrows;
     final ModelContracts contracts;
+    final ClosedPeriods closedPeriods = new ClosedPeriods();
+    final LedgerAudit audit;
+    /** The readers whose answers the model has confirmed, for each type of query that has a rule. */
+    final Map<String, Set<ModelReader.Role>> confirmed = new TreeMap<>();
+    /** The types of the confirmed answers that had a further page. */
+    final Set<String> fullPages = new TreeSet<>();
     /** The events that the cashier has yet to hear. */
     final List<Cashier.Overheard> notices = new ArrayList<>();
 
     private final Map<String, BiConsumer<ByteString, LedgerStep>> rules = new TreeMap<>();
-    private final Set<ClientId> clients = new TreeSet<>();
     private final ArrayDeque<Supplier<String>> story = new ArrayDeque<>();
     private long timeMicros;
     private int operations;
+    private int pendingTimers;
+    private Optional<LedgerStep> lastAccepted = Optional.empty();
 
     LedgerModel(LedgerSetup setup) {
-        accounts = new ModelAccounts(setup);
-        coins = new ModelCoins(setup, accounts);
-        trails = new ModelTrails(accounts, coins);
+        this.setup = setup;
+        retention = new ModelRetention(setup);
+        accounts = new ModelAccounts(setup, retention);
+        coins = new ModelCoins(accounts);
+        trails = new ModelTrails(accounts, coins, retention);
         escrows = new ModelEscrows(setup, accounts, notices);
         contracts = new ModelContracts(setup, this);
         defineRules(new ModelPayments(setup, accounts, coins));
+        defineQueries();
+        audit = new LedgerAudit(this);
     }
 
     private void defineRules(ModelPayments payments) {
@@ -94,10 +125,6 @@ final class LedgerModel {
         rule(Redeem.class, contracts::redeem);
         rule(Commit.class, contracts::commit);
         rule(OutcomeOf.class, contracts::outcome);
-        rule(StatementOf.class, accounts::statement);
-        rule(BalanceAt.class, accounts::balanceAt);
-        rule(RecentPayments.class, accounts::recent);
-        rule(TrailOf.class, trails::trail);
         ruleForServices(Money.PayCoins.class, payments::payCoins);
         ruleForServices(
                 Money.PayFor.class,
@@ -115,13 +142,55 @@ final class LedgerModel {
         ruleForServices(Money.ReleasePart.class, escrows::releasePart);
     }
 
+    private void defineQueries() {
+        query(TotalSupply.class, (query, step) -> accounts.supply());
+        query(BalancesOf.class, accounts::balancesOf);
+        query(BalanceAt.class, accounts::balanceAt);
+        query(StatementOf.class, accounts::statement);
+        query(PaymentOf.class, accounts::payment);
+        query(RecentPayments.class, accounts::recent);
+        query(HoldingsOf.class, coins::holdings);
+        query(HoldersOf.class, coins::holders);
+        query(TrailOf.class, trails::trail);
+        query(HopsAfter.class, trails::page);
+        query(EscrowsOf.class, escrows::page);
+        query(EscrowsOfAccount.class, escrows::pageOfAccount);
+        query(ReceiptsOf.class, (query, step) -> contracts.page(query, () -> step.answer(query), step));
+        query(HeldByKey.class, contracts::heldByKey);
+    }
+
+    private <Q extends Query<R>, R> void query(Class<Q> type, BiFunction<Q, LedgerStep, R> rule) {
+        Set<ModelReader.Role> readers = EnumSet.noneOf(ModelReader.Role.class);
+        confirmed.put(type.getSimpleName(), readers);
+        rule(type, (query, step) -> {
+            R expected = rule.apply(query, step);
+            closedPeriods.remember(step.reader, query, step.answer(query));
+            readers.add(step.reader.role());
+            if (isFullPage(expected)) {
+                fullPages.add(type.getSimpleName());
+            }
+            return expected;
+        });
+    }
+
+    private static boolean isFullPage(Object answer) {
+        return (answer instanceof Statement statement && isFullPage(statement.lines()))
+                || (answer instanceof List<?> entries && entries.size() == LedgerQueries.PAGE_PAYMENTS)
+                || (answer instanceof PaymentPage payments && payments.next().isPresent())
+                || (answer instanceof HopPage hops && hops.next().isPresent())
+                || (answer instanceof EscrowPage held && held.next().isPresent())
+                || (answer instanceof ReceiptPage receipts && receipts.hasMore())
+                || (answer instanceof KeyHoldings holdings && isFullPage(holdings.receipts()));
+    }
+
     private <Q extends Request<R>, R> void rule(Class<Q> type, BiFunction<Q, LedgerStep, R> rule) {
         rules.put(
                 RecordCodec.of(type).name(),
                 (payload, step) -> NamedRequest.decode(payload, type).ifPresent(request -> {
-                    note(() -> step.client + (step.isOfService ? " through a service: " : ": ") + request);
+                    note(() -> step.client + " as " + step.reader.role() + ": " + request);
                     try {
                         expect("the answer", rule.apply(request, step), step.answer(request));
+                        lastAccepted = Optional.of(step);
                     } catch (LedgerStep.RightlyRefusedException refused) {
                         note(() -> "  which is refused");
                     }
@@ -156,6 +225,37 @@ final class LedgerModel {
                 .toList();
     }
 
+    Instant now() {
+        return Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS);
+    }
+
+    ModelReader reader(ClientId client, LedgerView ledger) {
+        return ModelReader.of(client, setup.configuration().mint(), ledger);
+    }
+
+    /** Judges a client's request to the ledger, or the requests that the cashier has passed on for it. */
+    void followRequest(ClientId client, ByteString payload, Reply reply, LedgerView ledger) {
+        ModelReader caller = new ModelReader(ModelReader.Role.CALLING_SERVICE, client, ledger);
+        ModelReader asker = new ModelReader(ModelReader.Role.ASKING_SERVICE, client, ledger);
+        judge(payload, new LedgerStep(reader(client, ledger), timeMicros, reply));
+        NamedRequest.decode(payload, Cashier.PassOn.class)
+                .ifPresent(order -> judge(order.request(), new LedgerStep(caller, timeMicros, inner(order, reply))));
+        NamedRequest.decode(payload, Cashier.Ask.class)
+                .ifPresent(ask -> judge(ask.query(), new LedgerStep(asker, timeMicros, inner(ask, reply))));
+        NamedRequest.decode(payload, Cashier.PassOnOften.class)
+                .ifPresent(order -> NamedRequest.answer(order, reply)
+                        .orThrow()
+                        .forEach(each -> judge(order.request(), new LedgerStep(caller, timeMicros, each))));
+        if (reply.isDone()
+                && NamedRequest.decode(payload, Cashier.PassOnAt.class).isPresent()) {
+            pendingTimers++;
+        }
+    }
+
+    private static Reply inner(Request<ByteString> outer, Reply reply) {
+        return NamedRequest.answer(outer, reply).value().map(Reply::done).orElse(reply);
+    }
+
     BatchExecutor.OperationListener following(LedgerView ledger) {
         return new Follower(ledger);
     }
@@ -163,7 +263,8 @@ final class LedgerModel {
     /** Follows the operations of one batch. */
     private final class Follower implements BatchExecutor.OperationListener {
         private final LedgerView ledger;
-        private final List<Object> events = new ArrayList<>();
+        private final List<Map.Entry<String, Object>> events = new ArrayList<>();
+        private boolean hasRunLedgerTimer;
 
         Follower(LedgerView ledger) {
             this.ledger = ledger;
@@ -171,61 +272,79 @@ final class LedgerModel {
 
         @Override
         public void published(String topic, ByteString payload) {
-            Stream.of(Received.class, Cashier.TimerRan.class, Cashier.Overheard.class)
+            Stream.of(Sent.class, Received.class, Cashier.TimerRan.class, Cashier.Overheard.class)
                     .filter(type -> topic.startsWith(RecordCodec.of(type).name()))
-                    .forEach(type ->
-                            events.add(RecordCodec.of(type).tryDecode(payload).orElseThrow()));
+                    .forEach(type -> events.add(Map.entry(
+                            topic, RecordCodec.of(type).tryDecode(payload).orElseThrow())));
+        }
+
+        @Override
+        public void ranDueWork(String owner, String service, long dueMicros) {
+            hasRunLedgerTimer |= service.equals(Ledger.NAME);
         }
 
         @Override
         public void executed(OperationId id, RequestedOperation operation, Reply reply) {
             boolean hasAdvanced = ledger.state().agreedTimeMicros() > timeMicros;
             timeMicros = ledger.state().agreedTimeMicros();
-            events.forEach(this::follow);
+            retention.followSetting(ledger);
+            lastAccepted = Optional.empty();
+            events.forEach(event -> follow(event.getKey(), event.getValue()));
             if (hasAdvanced) {
                 note(() -> "a clock reading");
                 contracts.receipts.values().removeIf(receipt -> receipt.goods().expiryMicros() <= timeMicros);
             } else if (operation.service() == NamedRequest.TAG
                     && !reply.is(CoreStatus.DEADLINE_EXCEEDED)
                     && !reply.is(CoreStatus.CLIENT_NOT_PERMITTED)) {
-                followCommand(id.client(), operation.payload(), reply);
-            } else if (events.isEmpty()) {
+                audit.clients.add(id.client());
+                followRequest(id.client(), operation.payload(), reply, ledger);
+            } else if (events.isEmpty() && !hasRunLedgerTimer) {
                 return;
             }
+            compareStorage();
             compare();
+            if (hasAdvanced && !ledger.hasBacklog()) {
+                retention.checkNoneIsOverdue(now());
+            }
             if (++operations % OPERATIONS_PER_AUDIT == 0) {
-                audit(ledger);
+                audit.run(ledger);
             }
         }
 
-        private void follow(Object event) {
-            if (event instanceof Received received) {
-                accounts.announced.add(received.payment());
+        private void follow(String topic, Object event) {
+            if (event instanceof Posted posted) {
+                expect("the topic of an event", ModelAccounts.topicOf(posted), topic);
+                accounts.announced.add(posted);
             } else if (event instanceof Cashier.TimerRan ran) {
-                accounts.senders.add(ran.client());
-                escrows.follow(ran.escrows(), timeMicros, 0);
-                judge(
-                        ran.request(),
-                        new LedgerStep(ran.client(), /* isOfService= */ true, ran.dueMicros(), ran.reply(), ledger));
+                pendingTimers--;
+                escrows.follow(ran.before().escrows(), timeMicros, 0);
+                retention.followRemovals(ran.before().oldestPayment(), now());
+                ModelReader caller = new ModelReader(ModelReader.Role.CALLING_SERVICE, ran.client(), ledger);
+                judge(ran.request(), new LedgerStep(caller, ran.dueMicros(), ran.reply()));
             }
         }
 
-        private void followCommand(ClientId client, ByteString payload, Reply reply) {
-            accounts.senders.add(client);
-            clients.add(client);
-            Optional<Cashier.PassOn> order = NamedRequest.decode(payload, Cashier.PassOn.class);
-            Reply inner = order.flatMap(
-                            passed -> NamedRequest.answer(passed, reply).value())
-                    .map(Reply::done)
-                    .orElse(reply);
-            judge(
-                    order.map(Cashier.PassOn::request).orElse(payload),
-                    new LedgerStep(client, order.isPresent(), timeMicros, inner, ledger));
+        /** Only a settlement may exceed the capacity. Parties have shares of it, which the core's own model checks. */
+        private void compareStorage() {
+            if (lastAccepted.filter(LedgerStep::needsQuota).isPresent()
+                    && !hasRunLedgerTimer
+                    && ledger.state().configuration().parties().isEmpty()) {
+                check(
+                        ledger.storedBytes() <= setup.storageBytes(),
+                        "a new payment takes the ledger to %s bytes, beyond its capacity",
+                        ledger.storedBytes());
+            }
+            expect(
+                    "the presence of a timer that has yet to run",
+                    pendingTimers > 0,
+                    ledger.state().queueHeads().stream()
+                            .anyMatch(head -> head.work().equals(Cashier.TIMER)));
         }
 
         private void compare() {
+            List<Object> published = Lists.transform(events, Map.Entry::getValue);
             check(accounts.announced.isEmpty(), "no request explains %s", accounts.announced);
-            for (Cashier.Overheard heard : Iterables.filter(events, Cashier.Overheard.class)) {
+            for (Cashier.Overheard heard : Iterables.filter(published, Cashier.Overheard.class)) {
                 check(notices.remove(heard), "no request explains %s", heard);
             }
             check(notices.isEmpty(), "no service has heard %s", notices);
@@ -240,33 +359,14 @@ final class LedgerModel {
                             CoinCondition.IN_ESCROW,
                             coins.state(coin.id()).condition()));
             trails.follow(ledger);
-            accounts.followRemovals(ledger);
+            if (!retention.kept.isEmpty() && !ledger.keeps(retention.kept.firstKey())) {
+                retention.followRemovals(Cashier.oldestPayment(ledger::read), now());
+            }
+            Iterables.limit(Iterables.filter(published, Posted.class), 2)
+                    .forEach(event -> audit.checkNewEvent(event, ledger));
             accounts.touched.clear();
-            accounts.senders.clear();
             events.clear();
-        }
-    }
-
-    /** Asks for each client's receipts and statement, for its balance at each time of a payment, and for a trail. */
-    void audit(LedgerView ledger) {
-        for (ClientId key : clients) {
-            List<Query<?>> queries = new ArrayList<>(List.of(new StatementOf(key, 0)));
-            List<Instant> times = accounts.linesOf(key).stream()
-                    .map(line -> line.payment().time())
-                    .distinct()
-                    .toList();
-            times.forEach(time -> queries.add(new BalanceAt(key, time)));
-            times.stream().skip(times.size() / 2).limit(1).forEach(time -> queries.add(new StatementOf(key, time)));
-            Lists.reverse(coins.free(key)).stream().limit(1).forEach(coin -> queries.add(new TrailOf(coin.id(), 0)));
-            for (Query<?> query : queries) {
-                ByteString payload = NamedRequest.payloadOf(query);
-                Reply reply = ledger.state().read(key, NamedRequest.TAG, payload);
-                judge(payload, new LedgerStep(key, /* isOfService= */ false, timeMicros, reply, ledger));
-            }
-            ReceiptPage page = ledger.read(new ReceiptsOf(key, Digest.ZERO));
-            if (!ledger.hasBacklog() && !page.hasMore()) {
-                expect("the receipts", contracts.receiptsOf(key), page.receipts());
-            }
+            hasRunLedgerTimer = false;
         }
     }
 }

@@ -4,12 +4,14 @@ import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
@@ -33,10 +35,6 @@ import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
-import org.kingcobra.mac.LedgerQueries.BalanceAt;
-import org.kingcobra.mac.LedgerQueries.RecentPayments;
-import org.kingcobra.mac.LedgerQueries.StatementOf;
-import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.sim.internal.session.Setting;
@@ -47,6 +45,8 @@ import org.kingcobra.sim.random.RandomStream;
  * their storage quota. Some requests are wrong on purpose, and others become stale before the group orders them.
  */
 final class LedgerRequestGenerator {
+    private static final int BURST_CALLS = 15;
+
     private final Setting setting;
     private final LedgerSetup setup;
     private final LedgerModel model;
@@ -55,28 +55,36 @@ final class LedgerRequestGenerator {
     /** Coins that a key has held. A slip for one of them is often a double spend. */
     private final List<Map.Entry<ClientId, Coin>> named = new ArrayList<>();
 
-    /** The rest of a burst of holds, which are more than the mint's refund ends in one step. */
-    private int holdsLeft;
+    private final LedgerQueryGenerator queries;
+    private final Burst burst;
+    private int burstLeft = 6;
+
+    /** Makes more entries than a page has, and than one step of a timer refunds or removes. */
+    private enum Burst {
+        NONE,
+        HOLDS,
+        PAYMENTS,
+        RECEIPTS
+    }
 
     LedgerRequestGenerator(Setting setting, LedgerSetup setup, LedgerModel model) {
         this.setting = setting;
         this.setup = setup;
         this.model = model;
         random = LedgerSetup.random(setting, "requests");
-        holdsLeft = oneIn(3) ? 24 : 0;
+        queries = new LedgerQueryGenerator(model, random);
+        burst = random.pick(Burst.class);
     }
 
-    Request<?> next(int client, int number) {
+    Request<?> next(int client) {
         ClientId me = setting.clients().get(client);
-        if (client == 0 && number < setting.clients().size()) {
-            return mint(setting.clients().get(number));
-        } else if (holdsLeft > 0 && number > setting.clients().size()) {
-            holdsLeft--;
-            return ofService(new Money.Hold(anyClient(), random.below(2)));
+        if (burst != Burst.NONE && burstLeft > 0) {
+            burstLeft--;
+            return partOfBurst(me);
         } else if (oneIn(client == 0 ? 4 : 100)) {
             return ofMint();
         }
-        return switch (random.below(20)) {
+        return switch (random.below(24)) {
             case 0, 1 -> pay(me);
             case 2, 3 -> ofService(byAmount(me));
             case 4, 5 -> ofTimer(deadline() - random.below(2) * setup.tickMicros() / 2, byAmount(me));
@@ -86,7 +94,8 @@ final class LedgerRequestGenerator {
             case 12, 13, 14 -> settle();
             case 15, 16 -> redeem(me);
             case 17, 18 -> transact(me);
-            default -> query();
+            case 19 -> queryInTimer();
+            default -> query(me);
         };
     }
 
@@ -146,9 +155,12 @@ final class LedgerRequestGenerator {
     }
 
     /** The model sees no coins between two timers, so these requests name none. */
-    private static Request<?> ofTimer(long dueMicros, Request<?> request) {
+    private Request<?> ofTimer(long dueMicros, Request<?> request) {
+        boolean isNewBusiness = request instanceof Money.Pay || request instanceof Money.HoldFor;
         return new Cashier.PassOnAt(
-                Instant.EPOCH.plus(Math.max(0, dueMicros), ChronoUnit.MICROS), NamedRequest.payloadOf(request));
+                Instant.EPOCH.plus(Math.max(0, dueMicros), ChronoUnit.MICROS),
+                NamedRequest.payloadOf(request),
+                isNewBusiness && oneIn(2));
     }
 
     private Request<?> ofMint() {
@@ -171,7 +183,7 @@ final class LedgerRequestGenerator {
     }
 
     /** Mostly a full account of equal coins, so that no single coin covers a payment. */
-    private Mint mint(ClientId receiver) {
+    Mint mint(ClientId receiver) {
         int count = oneIn(3) ? 1 + random.below(Ledger.COINS_MAX) : Ledger.COINS_MAX;
         return setup.configuration()
                 .proofOfWork()
@@ -296,14 +308,38 @@ final class LedgerRequestGenerator {
         return new Part(key, "trade " + transactions.size(), deadline, payments, deliveries);
     }
 
-    private Request<?> query() {
-        Instant time = Instant.EPOCH.plus(setting.passedMicros().getAsLong() * random.below(9) / 8, ChronoUnit.MICROS);
-        long number = model.trails.lastNumber() * random.below(4) / 4;
+    /** The last client gets all entries, so that its own lists need a second page. */
+    private Request<?> partOfBurst(ClientId me) {
+        ClientId victim = setting.clients().get(setting.clients().size() - 1);
+        if (burst == Burst.RECEIPTS) {
+            long deadline = setting.passedMicros().getAsLong() + 20 * setup.tickMicros();
+            Delivery tea = new Delivery(new Goods(me, "tea", 1, deadline), victim, Optional.empty(), 0);
+            Part part = new Part(
+                    me,
+                    "burst " + burstLeft,
+                    deadline,
+                    List.of(),
+                    Collections.nCopies(JointTransaction.RECEIPTS_MAX, tea));
+            return new Commit(JointTransaction.of(setup.group(), List.of(part)).signUnchecked(signer(me)));
+        }
+        Request<?> request = burst == Burst.HOLDS ? new Money.Hold(victim, random.below(2)) : new Money.Pay(victim, 1);
+        return new Cashier.PassOnOften(NamedRequest.payloadOf(request), BURST_CALLS);
+    }
+
+    /** Between two timers, the model knows the statements, but not the coins. */
+    private Request<?> queryInTimer() {
+        return ofTimer(
+                deadline() - random.below(2) * setup.tickMicros() / 2,
+                oneIn(2) ? queries.balanceAt(anyKey()) : queries.statement(anyKey()));
+    }
+
+    /** The audit reads directly, so most of these come through the service. */
+    Request<?> query(ClientId me) {
+        Query<?> query = random.pick(queries.all(oneIn(2) ? me : anyKey()));
         return switch (random.below(4)) {
-            case 0 -> new StatementOf(anyKey(), number, oneIn(2) ? Optional.of(time) : Optional.empty());
-            case 1 -> new BalanceAt(anyKey(), time);
-            case 2 -> new RecentPayments(Optional.of(anyKey()), number);
-            default -> new TrailOf(coinOf(anyClient()).id(), 0);
+            case 0 -> query;
+            case 1 -> Cashier.Ask.of(query);
+            default -> ofService(query);
         };
     }
 }

@@ -3,6 +3,7 @@ package org.kingcobra.workload.ledger;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.MONEY_IS_CONSERVED;
 
+import java.time.Instant;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class LedgerStep {
     /** The time against which deadlines count. A late timer sees its due time. */
     final long nowMicros;
 
+    final ModelReader reader;
     final LedgerView ledger;
     private final Reply reply;
     private final Set<String> reasons = new TreeSet<>();
@@ -35,12 +37,13 @@ final class LedgerStep {
         private static final long serialVersionUID = 1;
     }
 
-    LedgerStep(ClientId client, boolean isOfService, long nowMicros, Reply reply, LedgerView ledger) {
-        this.client = client;
-        this.isOfService = isOfService;
+    LedgerStep(ModelReader reader, long nowMicros, Reply reply) {
+        this.reader = reader;
+        this.client = reader.client();
+        this.isOfService = reader.isService();
         this.nowMicros = nowMicros;
         this.reply = reply;
-        this.ledger = ledger;
+        this.ledger = reader.ledger();
     }
 
     void require(boolean condition, Enum<?> reason) {
@@ -63,9 +66,23 @@ final class LedgerStep {
         return requireNonNull(value);
     }
 
-    /** The request adds a lasting entry. No other request may be refused by a quota, and none for its cost. */
+    /** The request is a new payment or hold. No other request may be refused by a quota, and none for its cost. */
     void takesStorage(LedgerSetup setup) {
         mayLackStorage = setup.hasSmallStorage();
+    }
+
+    /** Whether a full quota would have had to refuse the request. */
+    boolean needsQuota() {
+        return mayLackStorage;
+    }
+
+    void requireVisible(ClientId account) {
+        require(reader.sees(account), CoreStatus.NOT_A_READER);
+    }
+
+    /** This counts against the present, also in a late timer. */
+    void requireReached(Instant time) {
+        require(!time.isAfter(ledger.now()), CoreStatus.TIME_NOT_REACHED);
     }
 
     void accept() {

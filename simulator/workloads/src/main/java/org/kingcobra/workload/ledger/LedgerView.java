@@ -1,10 +1,20 @@
 package org.kingcobra.workload.ledger;
 
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.util.text.DurationText;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 
@@ -16,6 +26,35 @@ record LedgerView(BatchExecutor state) {
 
     <R> R read(Query<R> query) {
         return ask(query).orThrow();
+    }
+
+    Reply reply(ClientId reader, Query<?> query) {
+        return state.read(reader, NamedRequest.TAG, NamedRequest.payloadOf(query));
+    }
+
+    /** Reads a query that every service has under its own name. */
+    <R> R read(ClientId reader, String name, Object query, Class<R> answer) {
+        NamedRequest named = new NamedRequest(name, RecordCodec.ofValue(query).encode(query));
+        return Answer.of(state.read(reader, NamedRequest.TAG, named.encode()), RecordCodec.of(answer))
+                .orThrow();
+    }
+
+    Duration retention() {
+        return read(
+                        ClientId.AUTHORITY,
+                        Ledger.NAME + ChangeSetting.QUERY,
+                        new ChangeSetting.ListSettings(),
+                        ChangeSetting.Settings.class)
+                .settings()
+                .stream()
+                .filter(setting -> setting.name().equals(Ledger.RETENTION_SETTING))
+                .findFirst()
+                .flatMap(setting -> DurationText.parse(setting.value()))
+                .orElseThrow();
+    }
+
+    long storedBytes() {
+        return requireNonNull(state.storage().usage().get(Ledger.NAME)).bytes();
     }
 
     boolean keeps(long payment) {

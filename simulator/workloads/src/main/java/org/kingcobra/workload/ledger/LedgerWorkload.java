@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Model.Order;
@@ -39,9 +40,18 @@ public final class LedgerWorkload implements Workload {
     }
 
     @Override
+    public Optional<Authority> authority(List<ClientId> clients, RandomStream random) {
+        return LedgerGovernors.authority(clients, random);
+    }
+
+    @Override
     public Session begin(Setting setting) {
-        LedgerSetup setup = LedgerSetup.of(setting);
-        LedgerModel model = new LedgerModel(setup);
+        return begin(setting, new LedgerModel(LedgerSetup.of(setting)));
+    }
+
+    static Session begin(Setting setting, LedgerModel model) {
+        LedgerSetup setup = model.setup;
+        LedgerGovernors governors = new LedgerGovernors(setting, setup);
         LedgerRequestGenerator requests = new LedgerRequestGenerator(setting, setup, model);
         return new Session() {
             @Override
@@ -51,8 +61,7 @@ public final class LedgerWorkload implements Workload {
 
             @Override
             public Actor actor(int client, RandomStream random) {
-                return new Actor.Script(
-                        setting.size(), random, number -> RequestedOperation.of(requests.next(client, number)));
+                return governors.actor(client, random, requests);
             }
 
             @Override

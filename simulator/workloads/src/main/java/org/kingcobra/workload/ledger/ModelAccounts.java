@@ -3,7 +3,6 @@ package org.kingcobra.workload.ledger;
 import static org.kingcobra.workload.ledger.LedgerStep.check;
 import static org.kingcobra.workload.ledger.LedgerStep.expect;
 
-import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,12 +12,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Request;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.LedgerEvents.Posted;
+import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerEvents.Sent;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.Statement;
@@ -39,19 +44,19 @@ final class ModelAccounts {
     final TreeMap<Long, Payment> payments = new TreeMap<>();
     /** The keys whose money the current operation has moved. */
     final Set<ClientId> touched = new TreeSet<>();
-    /** The keys whose quotas the current operation has used. */
-    final Set<ClientId> senders = new TreeSet<>();
-    /** The payments that events have announced, and that no rule has made yet. */
-    final ArrayDeque<Payment> announced = new ArrayDeque<>();
+    /** The events that the ledger has published, and that no rule has explained yet. */
+    final ArrayDeque<Posted> announced = new ArrayDeque<>();
+    /** One event for each line of a statement, oldest first. */
+    final List<Posted> events = new ArrayList<>();
 
     private final LedgerSetup setup;
+    private final ModelRetention retention;
     private final Map<ClientId, List<StatementLine>> lines = new TreeMap<>();
-    private final Map<ClientId, ArrayDeque<Payment>> keptBySender = new TreeMap<>();
-    private final Set<Long> kept = new TreeSet<>();
     private long minted;
     private long retired;
 
-    ModelAccounts(LedgerSetup setup) {
+    ModelAccounts(LedgerSetup setup, ModelRetention retention) {
+        this.retention = retention;
         this.setup = setup;
     }
 
@@ -85,12 +90,6 @@ final class ModelAccounts {
         balances.putIfAbsent(payee, NOTHING);
     }
 
-    void requireAccount(ClientId payee, LedgerStep step) {
-        if (!balances.containsKey(payee)) {
-            step.takesStorage(setup);
-        }
-    }
-
     /** Locks an amount, or unlocks it if it is negative. */
     void lock(ClientId key, long amount) {
         add(key, -amount, amount);
@@ -106,15 +105,12 @@ final class ModelAccounts {
 
     /** Books a payment at the group's agreed time, even in a late timer. Only its number is the ledger's choice. */
     Payment pay(Kind kind, ClientId from, Money.Pay pay, LedgerStep step) {
-        return pay(kind, from, pay, kind == Kind.SENT ? from : step.client, step);
-    }
-
-    Payment pay(Kind kind, ClientId from, Money.Pay pay, ClientId sender, LedgerStep step) {
         step.accept();
         ClientId to = pay.to();
         long amount = pay.amount();
-        long number =
-                amount == 0 || announced.isEmpty() ? 0 : announced.element().number();
+        long number = amount == 0 || announced.isEmpty()
+                ? 0
+                : announced.element().payment().number();
         Payment payment = new Payment(
                 number,
                 step.ledger.now(),
@@ -126,34 +122,53 @@ final class ModelAccounts {
         if (amount == 0) {
             return payment;
         }
-        expect("the payment", Optional.of(payment), Optional.ofNullable(announced.poll()));
+        expect(
+                "the payment",
+                Optional.of(payment),
+                Optional.ofNullable(announced.peek()).map(Posted::payment));
         check(payments.ceilingKey(number) == null, "the number of %s does not ascend", payment);
-        Set<ClientId> parties = new TreeSet<>();
         if (kind == Kind.MINTED) {
             minted += amount;
         } else {
             add(from, -amount, 0);
-            parties.add(from);
         }
         if (kind == Kind.RETIRED) {
             retired += amount;
         } else {
             add(to, amount, 0);
-            parties.add(to);
         }
-        parties.forEach(key -> linesOf(key).add(new StatementLine(linesOf(key).size() + 1L, payment, total(key))));
+        accountsOf(payment).forEach(key -> addLine(key, payment));
         payments.put(number, payment);
-        kept.add(number);
-        senders.add(sender);
-        keptBySender.computeIfAbsent(sender, key -> new ArrayDeque<>()).add(payment);
+        retention.kept.put(number, payment);
         return payment;
     }
 
-    /** No event announces retired money, so the answer stands in. */
-    Payment retire(ClientId holder, long amount, Request<Payment> request, LedgerStep step) {
-        if (amount != 0) {
-            announced.add(step.answer(request));
-        }
+    /** The accounts whose statements show a payment, with the payer first. */
+    static List<ClientId> accountsOf(Payment payment) {
+        return switch (payment.kind()) {
+            case CHANGED -> List.of();
+            case MINTED -> List.of(payment.to());
+            case RETIRED -> List.of(payment.from());
+            case SENT, PAID ->
+                Stream.of(payment.from(), payment.to()).distinct().toList();
+        };
+    }
+
+    private void addLine(ClientId key, Payment payment) {
+        long line = linesOf(key).size() + 1L;
+        linesOf(key).add(new StatementLine(line, payment, total(key)));
+        Posted event = payment.kind() != Kind.RETIRED && key.equals(payment.to())
+                ? new Received(payment, line, total(key))
+                : new Sent(payment, line, total(key));
+        expect("the event of a line", Optional.of(event), Optional.ofNullable(announced.poll()));
+        events.add(event);
+    }
+
+    static String topicOf(Posted event) {
+        return NamedRequest.topic(event.getClass(), event.account().toHex());
+    }
+
+    Payment retire(ClientId holder, long amount, LedgerStep step) {
         return pay(Kind.RETIRED, holder, new Money.Pay(setup.configuration().mint(), amount), step);
     }
 
@@ -161,93 +176,71 @@ final class ModelAccounts {
         return lines.computeIfAbsent(key, any -> new ArrayList<>());
     }
 
-    boolean isKept(Payment payment) {
-        return kept.contains(payment.number());
-    }
-
-    boolean isExpired(Payment payment, LedgerView ledger) {
-        return payment.time().plus(setup.configuration().retention()).isBefore(ledger.now());
-    }
-
-    /** A payment may leave after the retention, or to make room for its own sender. The oldest leave first. */
-    void followRemovals(LedgerView ledger) {
-        keptBySender.forEach((sender, own) -> {
-            while (!own.isEmpty() && !ledger.keeps(own.element().number())) {
-                Payment gone = own.remove();
-                kept.remove(gone.number());
-                check(
-                        isExpired(gone, ledger) || (setup.hasSmallStorage() && senders.contains(sender)),
-                        "the ledger has forgotten %s, although its sender needed no room",
-                        gone);
-            }
-        });
-    }
-
-    boolean isVisible(ClientId account, LedgerStep step) {
-        return step.isOfService
-                || step.client.equals(account)
-                || step.client.equals(setup.configuration().mint());
-    }
-
-    void requireVisible(ClientId account, LedgerStep step) {
-        step.require(isVisible(account, step), CoreStatus.NOT_A_READER);
+    List<Balance> balancesOf(BalancesOf query, LedgerStep step) {
+        query.participants().forEach(step::requireVisible);
+        return query.participants().stream().map(this::balance).toList();
     }
 
     Statement statement(StatementOf query, LedgerStep step) {
-        requireVisible(query.account(), step);
+        step.requireVisible(query.account());
+        query.from().ifPresent(step::requireReached);
+        List<StatementLine> period = query.until()
+                .map(until -> linesBefore(query.account(), until, step))
+                .orElse(linesOf(query.account()));
         List<StatementLine> page = new ArrayList<>();
         boolean hasGap = false;
-        for (StatementLine line : linesOf(query.account())) {
+        for (StatementLine line : period) {
             Payment payment = line.payment();
             boolean belongs = payment.number() > query.after()
                     && !payment.time().isBefore(query.from().orElse(Instant.MIN))
                     && page.size() < LedgerQueries.PAGE_PAYMENTS;
-            hasGap |= belongs && !isKept(payment);
-            if (belongs && isKept(payment)) {
-                page.add(new StatementLine(line.line(), shownTo(step.client, payment), line.balance()));
+            hasGap |= belongs && !retention.keeps(payment);
+            if (belongs && retention.keeps(payment)) {
+                page.add(new StatementLine(line.line(), step.reader.view(payment), line.balance()));
             }
         }
-        return new Statement(page, linesOf(query.account()).size(), total(query.account()), hasGap);
+        return new Statement(page, period.size(), balanceAfter(period), hasGap);
     }
 
     long balanceAt(BalanceAt query, LedgerStep step) {
-        requireVisible(query.account(), step);
-        long balance = 0;
-        for (StatementLine line : linesOf(query.account())) {
-            if (!line.payment().time().isBefore(query.time())) {
-                step.require(isKept(line.payment()), LedgerStatus.BEYOND_RETENTION);
-                break;
-            }
-            balance = line.balance();
-        }
-        return balance;
+        step.requireVisible(query.account());
+        return balanceAfter(linesBefore(query.account(), query.time(), step));
+    }
+
+    /** The ledger can close a period once its end has come, and while it keeps all later lines. */
+    private List<StatementLine> linesBefore(ClientId account, Instant end, LedgerStep step) {
+        step.requireReached(end);
+        List<StatementLine> all = linesOf(account);
+        int count = (int)
+                all.stream().filter(line -> line.payment().time().isBefore(end)).count();
+        step.require(count == all.size() || retention.keeps(all.get(count).payment()), LedgerStatus.BEYOND_RETENTION);
+        return all.subList(0, count);
+    }
+
+    private static long balanceAfter(List<StatementLine> period) {
+        return period.isEmpty() ? 0 : period.get(period.size() - 1).balance();
+    }
+
+    Payment payment(PaymentOf query, LedgerStep step) {
+        Payment payment = step.requirePresent(retention.kept.get(query.number()), LedgerStatus.PAYMENT_UNKNOWN);
+        step.require(step.reader.sees(payment), CoreStatus.NOT_A_READER);
+        return step.reader.view(payment);
     }
 
     PaymentPage recent(RecentPayments query, LedgerStep step) {
-        requireVisible(query.account().orElseThrow(), step);
-        List<Payment> page = Lists.reverse(linesOf(query.account().orElseThrow())).stream()
-                .map(line -> shownTo(step.client, line.payment()))
-                .filter(payment -> isKept(payment) && (query.before() == 0 || payment.number() < query.before()))
+        query.account().ifPresent(step::requireVisible);
+        List<Payment> page = retention.kept.descendingMap().values().stream()
+                .filter(payment -> query.before() == 0 || payment.number() < query.before())
+                .filter(payment ->
+                        query.account().map(accountsOf(payment)::contains).orElseGet(() -> step.reader.lists(payment)))
                 .limit(LedgerQueries.PAGE_PAYMENTS)
+                .map(step.reader::view)
                 .toList();
-        return new PaymentPage(
-                page,
-                page.stream()
-                        .skip(LedgerQueries.PAGE_PAYMENTS - 1)
-                        .map(Payment::number)
-                        .findFirst());
+        return new PaymentPage(page, lastIfFull(page).map(Payment::number));
     }
 
-    static Payment shownTo(ClientId reader, Payment payment) {
-        Optional<String> reference =
-                payment.reference().filter(any -> reader.equals(payment.from()) || reader.equals(payment.to()));
-        return new Payment(
-                payment.number(),
-                payment.time(),
-                payment.from(),
-                payment.to(),
-                payment.amount(),
-                reference,
-                payment.kind());
+    /** A page is full of entries that its reader may see, so nobody pages through the data of others. */
+    static <T> Optional<T> lastIfFull(List<T> page) {
+        return page.stream().skip(LedgerQueries.PAGE_PAYMENTS - 1).findFirst();
     }
 }

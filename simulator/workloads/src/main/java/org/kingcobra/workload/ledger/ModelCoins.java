@@ -41,15 +41,13 @@ final class ModelCoins {
 
     final Map<CoinId, CoinState> living = new TreeMap<>();
 
-    private final LedgerSetup setup;
     private final ModelAccounts accounts;
     /** The expected states of the coins that the current operation names. */
     private final Map<CoinId, CoinState> promised = new TreeMap<>();
 
     private long lastSerial;
 
-    ModelCoins(LedgerSetup setup, ModelAccounts accounts) {
-        this.setup = setup;
+    ModelCoins(ModelAccounts accounts) {
         this.accounts = accounts;
     }
 
@@ -72,6 +70,19 @@ final class ModelCoins {
 
     CoinState state(CoinId id) {
         return living.getOrDefault(id, new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED));
+    }
+
+    List<Coin> holdings(HoldingsOf query, LedgerStep step) {
+        step.requireVisible(query.holder());
+        return free(query.holder());
+    }
+
+    List<CoinState> holders(HoldersOf query, LedgerStep step) {
+        for (CoinId id : query.coins()) {
+            step.require(id.serial() <= lastSerial, LedgerStatus.COIN_UNKNOWN);
+            state(id).holder().ifPresent(step::requireVisible);
+        }
+        return query.coins().stream().map(this::state).toList();
     }
 
     void requireLiving(CoinId id, LedgerStep step) {
@@ -103,7 +114,6 @@ final class ModelCoins {
                 !living.containsKey(spend.coin())
                         || spend.hop() <= state(spend.coin()).hop(),
                 LedgerStatus.HOP_NOT_REACHED);
-        accounts.requireAccount(spend.receiver(), step);
     }
 
     boolean hasMovedOn(Spend spend) {
@@ -163,7 +173,7 @@ final class ModelCoins {
     }
 
     private boolean mayMerge(ClientId receiver) {
-        return setup.hasSmallStorage() || free(receiver).size() + promised.size() > Ledger.COINS_MAX;
+        return free(receiver).size() + promised.size() > Ledger.COINS_MAX;
     }
 
     private void compareBalances(LedgerView ledger) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.ClientId;
@@ -28,6 +29,10 @@ import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
+import org.kingcobra.mac.LedgerQueries.HeldByKey;
+import org.kingcobra.mac.LedgerQueries.KeyHoldings;
+import org.kingcobra.mac.LedgerQueries.ReceiptPage;
+import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Payment.Kind;
@@ -36,6 +41,8 @@ import org.kingcobra.mac.Spend;
 
 /** The rules of signed documents: payment slips, joint transactions and their goods receipts. */
 final class ModelContracts {
+    private static final int PAGE_RECEIPTS = 256;
+
     final Map<Digest, GoodsReceipt> receipts = new TreeMap<>();
 
     private final LedgerSetup setup;
@@ -59,7 +66,7 @@ final class ModelContracts {
                 .hopThatTook(spend)
                 .filter(hop -> hop.payment().kind() == Kind.SENT
                         && hop.payment().from().equals(slip.signer().asId())
-                        && model.accounts.isKept(hop.payment()));
+                        && model.retention.keeps(hop.payment()));
         if (spent.isPresent()) {
             DoubleSpend evidence = new DoubleSpend(slip, spent.get());
             Payment other = spent.get().payment();
@@ -78,6 +85,7 @@ final class ModelContracts {
         if (reservation.isPresent()) {
             model.coins.requireHeld(slip.signer().asId(), spend.coin(), step);
         } else {
+            step.takesStorage(setup);
             model.coins.requireFree(slip.signer().asId(), List.of(spend.coin()), step);
         }
         model.coins.requireCurrent(spend, step);
@@ -170,6 +178,29 @@ final class ModelContracts {
         return isLost || (step.ledger.hasBacklog() && step.answer(request) == Outcome.ABORTED)
                 ? Outcome.ABORTED
                 : Outcome.PENDING;
+    }
+
+    /** In a backlog, the ledger may still list receipts that have expired. */
+    ReceiptPage page(ReceiptsOf query, Supplier<ReceiptPage> actual, LedgerStep step) {
+        step.requireVisible(query.holder());
+        List<GoodsReceipt> later = receiptsOf(query.holder()).stream()
+                .filter(receipt -> receipt.id().compareTo(query.after()) > 0)
+                .toList();
+        return step.ledger.hasBacklog()
+                ? actual.get()
+                : new ReceiptPage(
+                        later.subList(0, Math.min(later.size(), PAGE_RECEIPTS)), later.size() > PAGE_RECEIPTS);
+    }
+
+    /** This workload replaces no key. */
+    KeyHoldings heldByKey(HeldByKey query, LedgerStep step) {
+        ClientId holder = query.key().asId();
+        return new KeyHoldings(
+                model.coins.free(holder),
+                page(
+                        new ReceiptsOf(holder, query.after()),
+                        () -> step.answer(query).receipts(),
+                        step));
     }
 
     List<GoodsReceipt> receiptsOf(ClientId holder) {

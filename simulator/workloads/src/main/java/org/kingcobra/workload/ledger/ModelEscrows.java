@@ -3,11 +3,14 @@ package org.kingcobra.workload.ledger;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Coin;
@@ -18,7 +21,12 @@ import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.EscrowPage;
 import org.kingcobra.mac.LedgerQueries.EscrowState;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.EscrowsOfAccount;
+import org.kingcobra.mac.LedgerQueries.Side;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
@@ -36,10 +44,9 @@ final class ModelEscrows {
     private final List<Cashier.Overheard> notices;
 
     /**
-     * @param sender the client on whose behalf the ledger refunds it
      * @param deadlineMicros from then on the ledger refunds it. A service's escrow has none until the mint orders that
      */
-    record Escrow(ClientId sender, ClientId payer, Money.Hold terms, long deadlineMicros, long left) {
+    record Escrow(ClientId payer, Money.Hold terms, long deadlineMicros, long left) {
         ClientId payee() {
             return terms.payee();
         }
@@ -78,7 +85,7 @@ final class ModelEscrows {
                 issuer,
                 everOpened.stream().filter(old -> old.issuer() == issuer).count() + 1);
         everOpened.add(id);
-        open.put(id, new Escrow(step.client, payer, hold, deadlineMicros, hold.amount()));
+        open.put(id, new Escrow(payer, hold, deadlineMicros, hold.amount()));
         accounts.lock(payer, hold.amount());
         return id;
     }
@@ -97,7 +104,6 @@ final class ModelEscrows {
                         Kind.PAID,
                         escrow.payer,
                         new Money.Pay(escrow.payee(), escrow.left, escrow.terms.reference()),
-                        escrow.payer,
                         step)
                 .amount();
     }
@@ -111,8 +117,7 @@ final class ModelEscrows {
         step.accept();
         open.put(
                 part.escrow(),
-                new Escrow(
-                        escrow.sender, escrow.payer, escrow.terms, escrow.deadlineMicros, escrow.left - part.amount()));
+                new Escrow(escrow.payer, escrow.terms, escrow.deadlineMicros, escrow.left - part.amount()));
         accounts.lock(escrow.payer, -part.amount());
         return accounts.pay(
                 Kind.PAID, escrow.payer, new Money.Pay(part.to(), part.amount(), escrow.terms.reference()), step);
@@ -143,8 +148,7 @@ final class ModelEscrows {
         step.require(order.serviceTag() != Ledger.TAG, LedgerStatus.NOT_THE_PAYEE);
         step.require(!named.isEmpty(), LedgerStatus.ESCROW_UNKNOWN);
         step.accept();
-        named.forEach(
-                (id, old) -> open.put(id, new Escrow(step.client, old.payer, old.terms, step.nowMicros, old.left)));
+        named.forEach((id, old) -> open.put(id, new Escrow(old.payer, old.terms, step.nowMicros, old.left)));
         return Done.DONE;
     }
 
@@ -178,6 +182,48 @@ final class ModelEscrows {
         accounts.lock(escrow.payer, -escrow.left);
     }
 
+    EscrowPage page(EscrowsOf query, LedgerStep step) {
+        List<EscrowState> page = page(
+                (id, escrow) -> id.issuer() == query.serviceTag()
+                        && id.number() > query.after()
+                        && (step.reader.sees(escrow.payer) || step.reader.sees(escrow.payee())),
+                step.reader);
+        return new EscrowPage(
+                page, ModelAccounts.lastIfFull(page).map(last -> last.id().number()));
+    }
+
+    List<EscrowState> pageOfAccount(EscrowsOfAccount query, LedgerStep step) {
+        step.requireVisible(query.account());
+        return page(
+                (id, escrow) -> query.account().equals(query.side() == Side.PAYER ? escrow.payer : escrow.payee())
+                        && query.after().map(after -> id.compareTo(after) > 0).orElse(true),
+                step.reader);
+    }
+
+    private List<EscrowState> page(BiPredicate<EscrowId, Escrow> belongs, ModelReader reader) {
+        return open.entrySet().stream()
+                .filter(entry -> belongs.test(entry.getKey(), entry.getValue()))
+                .limit(LedgerQueries.PAGE_PAYMENTS)
+                .map(entry -> stateOf(
+                        entry.getKey(),
+                        entry.getValue(),
+                        reader.seesInFull(entry.getValue().payer)
+                                || reader.seesInFull(entry.getValue().payee())))
+                .toList();
+    }
+
+    private static EscrowState stateOf(EscrowId id, Escrow escrow, boolean showsReference) {
+        return new EscrowState(
+                id,
+                escrow.payer,
+                escrow.payee(),
+                escrow.left,
+                showsReference ? Optional.of(escrow.terms.reference()) : Optional.empty(),
+                id.issuer() == Ledger.TAG
+                        ? Optional.of(Instant.EPOCH.plus(escrow.deadlineMicros, ChronoUnit.MICROS))
+                        : Optional.empty());
+    }
+
     /**
      * Compares the open escrows. One whose deadline has come may have been refunded.
      *
@@ -186,12 +232,10 @@ final class ModelEscrows {
     void follow(List<EscrowState> actual, long nowMicros, long nextDueMicros) {
         List<EscrowState> expected = new ArrayList<>();
         new TreeMap<>(open).forEach((id, escrow) -> {
-            EscrowState state =
-                    new EscrowState(id, escrow.payer, escrow.payee(), escrow.left, Optional.of(""), Optional.empty());
+            EscrowState state = stateOf(id, escrow, /* showsReference= */ true);
             if (escrow.deadlineMicros <= nowMicros
                     && (escrow.deadlineMicros < nextDueMicros || !actual.contains(state))) {
                 close(id);
-                accounts.senders.add(escrow.sender);
             } else {
                 expected.add(state);
             }

@@ -54,7 +54,7 @@ final class ModelPayments {
         step.require(amount <= supply.cap() - supply.held() - supply.escrowed(), LedgerStatus.SUPPLY_CAP_EXCEEDED);
         step.require(provesWork(mint, supply.minted()), LedgerStatus.WORK_NOT_PROVED);
         step.requireKnown(mint.receiver());
-        accounts.requireAccount(mint.receiver(), step);
+        step.takesStorage(setup);
         accounts.pay(Kind.MINTED, step.client, new Money.Pay(mint.receiver(), amount), step);
         IntStream.range(0, mint.count())
                 .forEach(i -> coins.promise(new Coin(first + i, 0, mint.denomination()), mint.receiver()));
@@ -95,7 +95,7 @@ final class ModelPayments {
         accounts.requireFunds(payer, pay.amount(), step);
         if (pay.amount() > 0) {
             step.requireKnown(pay.to());
-            accounts.requireAccount(pay.to(), step);
+            step.takesStorage(setup);
         }
         return accounts.pay(step.kind(), payer, pay, step);
     }
@@ -103,9 +103,6 @@ final class ModelPayments {
     Payment payOut(Money.Payout out, LedgerStep step) {
         accounts.requireFunds(Cashier.ACCOUNT, out.amount(), step);
         accounts.requireCreditor(out.payee(), out.amount(), step);
-        if (out.amount() > 0) {
-            accounts.requireAccount(out.payee(), step);
-        }
         return accounts.pay(
                 Kind.PAID, Cashier.ACCOUNT, new Money.Pay(out.payee(), out.amount(), out.reference()), step);
     }
@@ -113,20 +110,20 @@ final class ModelPayments {
     List<Payment> transfer(Transfer transfer, LedgerStep step) {
         coins.requireFree(step.client, Lists.transform(transfer.spends(), Spend::coin), step);
         transfer.spends().forEach(spend -> coins.requireCurrent(spend, step));
+        step.takesStorage(setup);
         return coins.transfer(step.kind(), step.client, transfer.spends(), step);
     }
 
     long payCoins(Money.PayCoins pay, LedgerStep step) {
         step.requireKnown(pay.payee());
-        accounts.requireAccount(pay.payee(), step);
         List<Spend> spends =
                 Lists.transform(pay.coins(), id -> new Spend(id, coins.state(id).hop(), pay.payee()));
         return transfer(new Transfer(spends), step).get(0).amount();
     }
 
     Payment retire(Retire retire, LedgerStep step) {
-        Payment payment =
-                accounts.retire(step.client, coins.requireFree(step.client, retire.coins(), step), retire, step);
+        step.takesStorage(setup);
+        Payment payment = accounts.retire(step.client, coins.requireFree(step.client, retire.coins(), step), step);
         step.ledger
                 .read(new HoldersOf(retire.coins()))
                 .forEach(coin -> expect("a retired coin", CoinCondition.REAPED, coin.condition()));
@@ -135,6 +132,6 @@ final class ModelPayments {
 
     Payment burn(Money.Burn burn, LedgerStep step) {
         accounts.requireFunds(Cashier.ACCOUNT, burn.amount(), step);
-        return accounts.retire(Cashier.ACCOUNT, burn.amount(), burn, step);
+        return accounts.retire(Cashier.ACCOUNT, burn.amount(), step);
     }
 }

@@ -1,40 +1,47 @@
 package org.kingcobra.workload.ledger;
 
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.NO_DOUBLE_SPEND;
 import static org.kingcobra.workload.ledger.LedgerStep.check;
 import static org.kingcobra.workload.ledger.LedgerStep.expect;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Payment.Kind;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.workload.consortium.InvariantViolationException;
 
-/** Every hop that the ledger has shown. A sender without room can displace a hop within the command that made it. */
+/** Every hop that the ledger has shown. */
 final class ModelTrails {
     private final ModelAccounts accounts;
     private final ModelCoins coins;
+    private final ModelRetention retention;
     private final TreeMap<Long, Hop> hops = new TreeMap<>();
     private final Map<CoinAt, Hop> takenBy = new LinkedHashMap<>();
-    private final ArrayDeque<Payment> fromOldestKept = new ArrayDeque<>();
+    private final Map<CoinId, Hop> newest = new TreeMap<>();
 
     private record CoinAt(CoinId id, long hop) {}
 
-    ModelTrails(ModelAccounts accounts, ModelCoins coins) {
+    ModelTrails(ModelAccounts accounts, ModelCoins coins, ModelRetention retention) {
+        this.retention = retention;
         this.accounts = accounts;
         this.coins = coins;
     }
@@ -47,37 +54,37 @@ final class ModelTrails {
         return Optional.ofNullable(takenBy.get(new CoinAt(spend.coin(), spend.hop())));
     }
 
+    List<Coin> coinsGivenBy(long payment) {
+        return Optional.ofNullable(hops.get(payment)).map(ModelTrails::given).orElse(List.of());
+    }
+
+    private static List<Coin> given(Hop hop) {
+        return Stream.concat(hop.paid().stream(), hop.change().stream()).toList();
+    }
+
     void follow(LedgerView ledger) {
-        long before = lastNumber();
-        Payment oldest = fromOldestKept.peek();
         List<Hop> page;
         do {
             page = ledger.read(new HopsAfter(lastNumber())).hops();
             page.forEach(hop -> add(hop, ledger));
         } while (page.size() == LedgerQueries.PAGE_PAYMENTS);
-        if (oldest != null && lastNumber() > before && accounts.isExpired(oldest, ledger)) {
-            check(!ledger.keeps(oldest.number()), "%s outlasts the retention", oldest);
-        }
-        while (!fromOldestKept.isEmpty()
-                && !ledger.keeps(fromOldestKept.element().number())) {
-            fromOldestKept.remove();
-        }
+        expect("the payments without a hop", Map.of(), accounts.payments.tailMap(lastNumber(), false));
     }
 
     private void add(Hop hop, LedgerView ledger) {
         Payment payment = hop.payment();
-        Payment exchange = new Payment(
+        expect("the number of a hop", lastNumber() + 1, payment.number());
+        Payment booked = accounts.payments.getOrDefault(
                 payment.number(),
-                ledger.now(),
-                payment.from(),
-                payment.from(),
-                payment.amount(),
-                Optional.empty(),
-                Kind.CHANGED);
-        expect(
-                "the payment of a hop",
-                ModelAccounts.shownTo(ClientId.AUTHORITY, accounts.payments.getOrDefault(payment.number(), exchange)),
-                payment);
+                new Payment(
+                        payment.number(),
+                        ledger.now(),
+                        payment.from(),
+                        payment.from(),
+                        payment.amount(),
+                        Optional.of(""),
+                        Kind.CHANGED));
+        expect("the payment of a hop", ModelReader.withoutReference(booked), payment);
         long taken = hop.sources().stream()
                         .mapToLong(source -> source.coin().value())
                         .sum()
@@ -96,48 +103,94 @@ final class ModelTrails {
                     coin);
             Hop earlier = hops.get(source.payment());
             check(
-                    earlier == null
-                            || (earlier.digest().equals(source.digest())
-                                    && earlier.receiverOf(coin.id()).equals(Optional.of(payment.from()))),
+                    earlier != null
+                            && earlier.digest().equals(source.digest())
+                            && earlier.receiverOf(coin.id()).equals(Optional.of(payment.from())),
                     "%s does not continue the trail of %s",
                     payment,
                     coin);
         }
         hops.put(payment.number(), hop);
-        fromOldestKept.add(payment);
+        given(hop).forEach(coin -> newest.put(coin.id(), hop));
+        retention.kept.put(payment.number(), booked);
     }
 
-    /** A trail verifies, begins at the holder, has the hops as they were made, and ends early only where it says so. */
+    /** A reader that sees only the payee gets a hash in place of the payer's coins. */
+    private static Hop view(Hop hop, ModelReader reader) {
+        if (hop.sources().isEmpty() || reader.sees(hop.payment().from())) {
+            return hop;
+        }
+        Digest.Hasher hasher = Digest.hasher().add(hop.salt()).add(hop.sources().size());
+        hop.sources()
+                .forEach(source ->
+                        hash(hasher, source.coin()).add(source.payment()).add(source.digest()));
+        hop.change().ifPresent(coin -> hash(hasher, coin));
+        return new Hop(
+                hop.payment(),
+                hop.sequence(),
+                List.of(),
+                hop.paid(),
+                Optional.empty(),
+                Digest.ZERO,
+                Optional.of(hasher.digest()));
+    }
+
+    private static Digest.Hasher hash(Digest.Hasher hasher, Coin coin) {
+        return hasher.add(coin.serial()).add(coin.hop()).add(coin.value());
+    }
+
+    HopPage page(HopsAfter query, LedgerStep step) {
+        List<Hop> page = hops.tailMap(query.payment(), false).values().stream()
+                .filter(hop -> retention.keeps(hop.payment()) && step.reader.lists(hop.payment()))
+                .limit(LedgerQueries.PAGE_PAYMENTS)
+                .map(hop -> view(hop, step.reader))
+                .toList();
+        return new HopPage(
+                page, ModelAccounts.lastIfFull(page).map(hop -> hop.payment().number()));
+    }
+
+    /** A trail has the hops as they were made. It ends at the mint, at a payer that the reader may not see, or at the retention. */
     Trail trail(TrailOf query, LedgerStep step) {
-        coins.requireLiving(query.coin(), step);
-        coins.state(query.coin()).holder().ifPresent(holder -> accounts.requireVisible(holder, step));
-        Trail trail = step.answer(query);
-        expect("the flaw of the trail", "", trail.reasonAgainst(trail.head()));
-        for (Hop hop : trail.hops()) {
-            Hop made = hops.get(hop.payment().number());
-            check(made != null && made.digest().equals(hop.digest()), "%s has changed", hop);
-            expect(
-                    "the view of the payer's coins",
-                    hop.payment().kind() == Kind.MINTED
-                            || accounts.isVisible(hop.payment().from(), step),
-                    hop.equals(made));
+        Hop head = headOf(query, step);
+        List<Hop> page = new ArrayList<>();
+        CoinId followed = query.coin();
+        Hop next = head;
+        while (retention.keeps(next.payment()) && page.size() < Trail.HOPS_MAX) {
+            Hop shown = view(next, step.reader);
+            page.add(shown);
+            Optional<Hop.Source> source = shown.sourceOf(followed);
+            if (source.isEmpty()) {
+                break;
+            }
+            followed = source.get().coin().id();
+            next = requireNonNull(hops.get(source.get().payment()));
         }
-        if (trail.hops().isEmpty()) {
-            check(
-                    hops.values().stream()
-                            .noneMatch(hop -> hop.digest().equals(trail.head())
-                                    && step.ledger.keeps(hop.payment().number())),
-                    "the trail omits its newest hop");
-            return trail;
+        Trail trail = new Trail(query.coin(), head.digest(), page, !retention.keeps(next.payment()));
+        expect("the flaw of the trail", "", trail.reasonAgainst(head.digest()));
+        if (!page.isEmpty()) {
+            checkEditIsDetected(trail);
         }
-        expect(
-                "the newest holder",
-                coins.state(query.coin()).holder(),
-                trail.holders().stream().findFirst());
-        expect(
-                "the truncation",
-                trail.next().filter(next -> !step.ledger.keeps(next.payment())).isPresent(),
-                trail.isTruncated());
+        return trail;
+    }
+
+    private Hop headOf(TrailOf query, LedgerStep step) {
+        if (query.fromPayment() == 0) {
+            coins.requireLiving(query.coin(), step);
+            Optional<ClientId> holder = coins.state(query.coin()).holder();
+            holder.ifPresent(step::requireVisible);
+            step.accept();
+            Hop head = requireNonNull(newest.get(query.coin()));
+            expect("the newest holder", holder, head.receiverOf(query.coin()));
+            return head;
+        }
+        Hop head = requireNonNull(hops.get(
+                accounts.payment(new PaymentOf(query.fromPayment()), step).number()));
+        step.require(view(head, step.reader).receiverOf(query.coin()).isPresent(), LedgerStatus.COIN_UNKNOWN);
+        step.accept();
+        return head;
+    }
+
+    private static void checkEditIsDetected(Trail trail) {
         List<Hop> edited = new ArrayList<>(trail.hops());
         Hop last = edited.remove(edited.size() - 1);
         edited.add(new Hop(
@@ -153,6 +206,5 @@ final class ModelTrails {
                         .reasonAgainst(trail.head())
                         .isEmpty(),
                 "an edited trail verifies");
-        return trail;
     }
 }

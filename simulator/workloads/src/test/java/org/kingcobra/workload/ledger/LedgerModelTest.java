@@ -1,18 +1,27 @@
 package org.kingcobra.workload.ledger;
 
+import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -21,17 +30,21 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.Supply;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.InvariantViolationException;
+import org.kingcobra.workload.ledger.ModelReader.Role;
 
 /** Feeds a ledger and its model different commands, and expects the model to notice. */
 class LedgerModelTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final ClientId BOB = ServiceHarness.identity("bob").id();
     private static final ClientId CAROL = ServiceHarness.identity("carol").id();
+    private static final Request<?> UNKNOWN_TO_THE_MODEL = new ClientOf(ClientKey.of(BOB));
 
     private final LedgerSetup setup = new LedgerSetup(
             ServiceHarness.groupId(), LedgerConfiguration.defaults(ALICE.id(), 1_000), LedgerSetup.AMPLE_BYTES, 1);
@@ -53,9 +66,39 @@ class LedgerModelTest {
         order(new Retire(List.of(new CoinId(2))));
         order(new Money.Pay(BOB, 3, "tea"));
         order(new Money.Pay(BOB, 3, "too dear"));
-        model.audit(ledger);
+        model.audit.run(ledger);
 
         assertEquals(new Supply(1_000, 15, 10, 0, 5), model.accounts.supply());
+    }
+
+    @Test
+    void eachQueryOfTheLedgerIsGeneratedAndHasARule() {
+        LedgerQueryGenerator queries = new LedgerQueryGenerator(model, RandomStream.named(1, "queries"));
+        // Some generated queries are refused on purpose.
+        for (Query<?> query :
+                Iterables.concat(queries.all(ALICE.id()), queries.all(ALICE.id()), queries.all(ALICE.id()))) {
+            order(query);
+            order(new Cashier.PassOn(NamedRequest.payloadOf(query)));
+            order(Cashier.Ask.of(query));
+        }
+
+        Set<String> declared = Stream.of(LedgerQueries.class.getClasses())
+                .filter(Query.class::isAssignableFrom)
+                .map(Class::getSimpleName)
+                .collect(toSet());
+        Set<Role> readers = Set.of(Role.AUDITOR, Role.CALLING_SERVICE, Role.ASKING_SERVICE);
+        assertEquals(
+                declared,
+                Maps.filterValues(model.confirmed, roles -> roles.containsAll(readers))
+                        .keySet());
+    }
+
+    @Test
+    void aClosedPeriodThatChangesIsFound() {
+        model.closedPeriods.remember(model.reader(ALICE.id(), ledger), new BalanceAt(BOB, ledger.now()), 7L);
+
+        var found = assertThrows(InvariantViolationException.class, () -> model.audit.run(ledger));
+        assertTrue(String.valueOf(found.getMessage()).endsWith("has changed from 7 to 0"), found::getMessage);
     }
 
     @Test
@@ -70,12 +113,12 @@ class LedgerModelTest {
 
     @Test
     void valueThatNobodyMintedIsFound() {
-        assertFound("no request explains", new Mint(5, 1, BOB), new TotalSupply());
+        assertFound("no request explains", new Mint(5, 1, BOB), UNKNOWN_TO_THE_MODEL);
     }
 
     @Test
     void aCoinThatIsGoneThoughNobodyRetiredItIsFound() {
-        assertFound("the supply should be", new Retire(List.of(new CoinId(1))), new TotalSupply());
+        assertFound("no request explains [Sent", new Retire(List.of(new CoinId(1))), UNKNOWN_TO_THE_MODEL);
     }
 
     @Test

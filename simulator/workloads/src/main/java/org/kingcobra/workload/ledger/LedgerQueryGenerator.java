@@ -1,0 +1,109 @@
+package org.kingcobra.workload.ledger;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.mac.Coin;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.GoodsReceipt;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerQueries.BalanceAt;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.EscrowsOfAccount;
+import org.kingcobra.mac.LedgerQueries.HeldByKey;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
+import org.kingcobra.mac.LedgerQueries.Side;
+import org.kingcobra.mac.LedgerQueries.StatementLine;
+import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.sim.random.RandomStream;
+
+/** Queries of every type. Half of the pages are the first, and the others start anywhere. */
+record LedgerQueryGenerator(LedgerModel model, RandomStream random) {
+    /** At least one query of each type. All that name an account, a coin or a payment concern the given account. */
+    List<Query<?>> all(ClientId account) {
+        List<Long> payments = model.accounts.linesOf(account).stream()
+                .map(line -> line.payment().number())
+                .toList();
+        long payment = anyOf(payments, number -> number).orElseGet(this::anyNumber);
+        CoinId coin = anyOf(model.coins.free(account), Coin::id).orElseGet(this::anyCoin);
+        Digest receipt =
+                cursor(model.contracts.receiptsOf(account), GoodsReceipt::id).orElse(Digest.ZERO);
+        Optional<EscrowId> escrow = cursor(model.escrows.everOpened, id -> id);
+        return List.of(
+                new TotalSupply(),
+                new BalancesOf(List.of(account)),
+                new BalancesOf(List.of(account, Cashier.ACCOUNT)),
+                new HoldingsOf(account),
+                new HoldersOf(List.of(coin, random.below(2) == 0 ? coin : anyCoin())),
+                balanceAt(account),
+                statement(account),
+                new PaymentOf(random.below(4) == 0 ? anyNumber() : payment),
+                new RecentPayments(Optional.of(account), paymentCursor()),
+                new RecentPayments(Optional.empty(), paymentCursor()),
+                new HopsAfter(paymentCursor()),
+                new TrailOf(coin, 0),
+                new TrailOf(anyOf(model.trails.coinsGivenBy(payment), Coin::id).orElse(coin), payment),
+                new EscrowsOf(
+                        random.below(3) == 0 ? Ledger.TAG : Cashier.TAG,
+                        escrow.map(EscrowId::number).orElse(0L)),
+                new EscrowsOfAccount(account, random.pick(Side.class), escrow),
+                new ReceiptsOf(account, receipt),
+                new HeldByKey(ClientKey.of(account), receipt));
+    }
+
+    BalanceAt balanceAt(ClientId account) {
+        return new BalanceAt(account, anyTime(account));
+    }
+
+    StatementOf statement(ClientId account) {
+        return new StatementOf(
+                account,
+                paymentCursor(),
+                random.below(3) == 0 ? Optional.of(anyTime(account)) : Optional.empty(),
+                random.below(2) == 0 ? Optional.of(anyTime(account)) : Optional.empty());
+    }
+
+    /** The time of a payment, the present, or a time that is close to one of them. It may not have come. */
+    private Instant anyTime(ClientId account) {
+        List<StatementLine> lines = random.below(3) == 0 ? List.of() : model.accounts.linesOf(account);
+        long tick = model.setup.tickMicros();
+        return anyOf(lines, line -> line.payment().time())
+                .orElse(model.now())
+                .plus(random.pick(List.of(0L, 0L, 0L, 1L, -1L, tick)), ChronoUnit.MICROS);
+    }
+
+    private long anyNumber() {
+        return 1L + random.below((int) model.trails.lastNumber() + 2);
+    }
+
+    private long paymentCursor() {
+        return random.below(2) == 0 ? 0 : anyNumber();
+    }
+
+    private CoinId anyCoin() {
+        return new CoinId(1L + random.below((int) model.coins.nextSerial() + 8));
+    }
+
+    private <T, R> Optional<R> cursor(List<T> all, Function<T, R> id) {
+        return random.below(2) == 0 ? Optional.empty() : anyOf(all, id);
+    }
+
+    private <T, R> Optional<R> anyOf(List<T> all, Function<T, R> part) {
+        return all.isEmpty() ? Optional.empty() : Optional.of(part.apply(random.pick(all)));
+    }
+}
