@@ -119,7 +119,17 @@ final class ModelEvents {
                 .sum();
     }
 
+    /** Each guard of this service admits a client of any party to that party's events. */
     ReadEvents.Page read(ReadEvents query, ModelCall call) {
+        boolean hasGuard =
+                query.topics().stream().anyMatch(topic -> topic.endsWith("/") && isGuarded(topic, call.version()));
+        return page(query, call)
+                .withRestriction(hasGuard
+                        && call.caller().party().isEmpty()
+                        && !call.caller().viewsParty());
+    }
+
+    private ReadEvents.Page page(ReadEvents query, ModelCall call) {
         RefusedException.unless(
                 call.version() >= 2 || !query.topics().stream().allMatch(topic -> topic.startsWith(SETTLED)),
                 CoreStatus.MALFORMED_COMMAND);
