@@ -3,6 +3,7 @@ package org.kingcobra.court;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.market.MarketService;
@@ -59,7 +60,9 @@ public final class Court {
     }
 
     /**
-     * The mounts of a ledger, a market and a court, which share the court's authority.
+     * The mounts of a ledger, a market and a court, which share the court's authority and asset.
+     * In the first asset, the market has its grant from the start. In another one, the issuer must send
+     * {@code new Money.Grant(MarketService.TAG, true).in(asset)}. The court needs no grant.
      *
      * @param rules the court's settings
      * @param money the ledger's settings
@@ -67,6 +70,7 @@ public final class Court {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public static Mount[] withMarket(CourtRules rules, LedgerConfiguration money) {
-        return new Mount[] {Ledger.mount(money), MarketService.mount(rules.authority()), mount(rules)};
+        LedgerConfiguration granted = rules.asset().equals(Asset.FIRST) ? money.withGrant(MarketService.TAG) : money;
+        return new Mount[] {Ledger.mount(granted), MarketService.mount(rules.authority(), rules.asset()), mount(rules)};
     }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 
 /**
  * The settings of a {@link Court}. They are part of the group's configuration, so they are identical on all replicas.
@@ -16,11 +17,12 @@ import org.kingcobra.bft.model.ClientId;
  * @param authority the key that enrols arbiters, decides cases and lifts sentences, or {@link ClientId#AUTHORITY} for the group's
  *     authority. The court acts on sensor alarms only from sensor sets (channels) that this authority owns
  * @param arbiters the initial list (<i>roll</i>) of arbiters
- * @param bond the minimum deposit that a member must lock, in the ledger's unit of value
+ * @param bond the minimum deposit that a member must lock, in units of the court's asset
  * @param feePerSeat the fee that a litigant pays for each arbiter on a panel
  * @param responseTime the running time that a litigant or a panel of arbiters has for each step of a case; at most 30 days.
  *     A service may give its {@link Disputes} more time
  * @param assumptions the model that determines a panel's error probability and the size of an appeal panel
+ * @param asset the ledger's asset for all bonds, fees, warranties and damages. A market must use the same one
  */
 @API(status = API.Status.STABLE)
 public record CourtRules(
@@ -29,7 +31,8 @@ public record CourtRules(
         long bond,
         long feePerSeat,
         Duration responseTime,
-        PanelAssumptions assumptions) {
+        PanelAssumptions assumptions,
+        String asset) {
     /** The seats of a first panel. */
     public static final int SEATS = 5;
 
@@ -53,10 +56,11 @@ public record CourtRules(
      *
      * @param authority the key that enrols arbiters and lifts sentences
      * @param arbiters the initial roll
-     * @param bond the least deposit of a member, in the ledger's unit of value
+     * @param bond the least deposit of a member, in units of the court's asset
      * @param feePerSeat the fee for each arbiter on a panel, in the same unit
      * @param responseTime the time for each step of a case
      * @param assumptions the model of a panel's error
+     * @param asset the name of an asset, which may be defined later
      * @throws IllegalArgumentException if there are more than {@link CourtLimits#ARBITERS} arbiters, an amount is not
      *     from 0 to 2^40, or the response time is not from a millisecond to 30 days
      */
@@ -86,34 +90,34 @@ public record CourtRules(
     }
 
     /**
-     * A bond of 100, a fee of 1 for each seat, an hour for each step, and {@link PanelAssumptions#DEFAULT}.
+     * A bond of 100, a fee of 1 for each seat, an hour for each step, the first asset, and {@link PanelAssumptions#DEFAULT}.
      *
      * @param authority the key that enrols arbiters, or {@link ClientId#AUTHORITY} for the group's authority
      * @param arbiters the initial roll, of at most 512 keys
      * @return the default rules
      */
     public static CourtRules defaults(ClientId authority, List<ClientId> arbiters) {
-        return new CourtRules(authority, arbiters, 100, 1, Duration.ofHours(1), PanelAssumptions.DEFAULT);
+        return new CourtRules(authority, arbiters, 100, 1, Duration.ofHours(1), PanelAssumptions.DEFAULT, Asset.FIRST);
     }
 
     /**
-     * The same rules with another bond, from 0 to 2^40 in the ledger's unit of value.
+     * The same rules with another bond, from 0 to 2^40 in units of the court's asset.
      *
      * @param amount the least deposit of a member
      * @return the new rules
      */
     public CourtRules withBond(long amount) {
-        return new CourtRules(authority, arbiters, amount, feePerSeat, responseTime, assumptions);
+        return new CourtRules(authority, arbiters, amount, feePerSeat, responseTime, assumptions, asset);
     }
 
     /**
-     * The same rules with another fee for each seat, from 0 to 2^40 in the ledger's unit of value.
+     * The same rules with another fee for each seat, from 0 to 2^40 in units of the court's asset.
      *
      * @param amount the fee, of which a claimant pays five
      * @return the new rules
      */
     public CourtRules withFeePerSeat(long amount) {
-        return new CourtRules(authority, arbiters, bond, amount, responseTime, assumptions);
+        return new CourtRules(authority, arbiters, bond, amount, responseTime, assumptions, asset);
     }
 
     /**
@@ -123,7 +127,7 @@ public record CourtRules(
      * @return the new rules
      */
     public CourtRules withResponseTime(Duration time) {
-        return new CourtRules(authority, arbiters, bond, feePerSeat, time, assumptions);
+        return new CourtRules(authority, arbiters, bond, feePerSeat, time, assumptions, asset);
     }
 
     /**
@@ -133,6 +137,16 @@ public record CourtRules(
      * @return the new rules
      */
     public CourtRules withAssumptions(PanelAssumptions others) {
-        return new CourtRules(authority, arbiters, bond, feePerSeat, responseTime, others);
+        return new CourtRules(authority, arbiters, bond, feePerSeat, responseTime, others, asset);
+    }
+
+    /**
+     * The same rules in another asset.
+     *
+     * @param name the asset of all bonds and fees, and of the market's prices
+     * @return the new rules
+     */
+    public CourtRules withAsset(String name) {
+        return new CourtRules(authority, arbiters, bond, feePerSeat, responseTime, assumptions, name);
     }
 }

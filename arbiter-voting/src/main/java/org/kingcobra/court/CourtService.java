@@ -48,12 +48,12 @@ public final class CourtService implements Standing.Registry, MarketCourt {
         service.setting("limits", capacity);
         // A quota on each write could prevent a defence. So a command that begins something new asks for its room.
         service.capacity(Long.MAX_VALUE);
-        service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL);
+        service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL, CourtStatus.TREASURY_SHORT);
         service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
-        treasury = new Treasury(service);
+        treasury = new Treasury(service, rules.asset());
         members = new Members(service, settings, treasury, capacity, this::staked);
         availabilities = new MemberAvailability(service, members);
-        warranties = new Warranties(service, members);
+        warranties = new Warranties(service, members, rules.asset());
         verdicts = new Verdicts(service, rules.authority(), members, treasury, warranties);
         records = new TrackRecords(service, members, verdicts);
         scores = new MisbehaviorScores(service, verdicts::alarm);
@@ -104,8 +104,15 @@ public final class CourtService implements Standing.Registry, MarketCourt {
         service.query(ListMembers.class, (query, reader) -> page.apply(members.keysAfter(query.after()), reader));
     }
 
+    /**
+     * The proof pays nobody, because a thief with the payer's key can stage it. Any party can issue coins, so only those
+     * of the court's asset count.
+     */
     private void onDoubleSpend(DoubleSpendAttempted attempt, Invocation call) {
         DoubleSpend proof = attempt.evidence();
+        if (!proof.spent().payment().asset().equals(asset())) {
+            return;
+        }
         Spend promised = proof.slip().spend();
         String subject = CourtReason.SLIP_NOT_HONOURED.with(
                 promised.coin().serial(), promised.hop(), promised.receiver().abbreviated());
@@ -115,7 +122,7 @@ public final class CourtService implements Standing.Registry, MarketCourt {
                         proof.accused(),
                         subject,
                         proof.encode(),
-                        Optional.of(new Offence.Damage(promised.receiver(), proof.value()))),
+                        Optional.of(new Offence.Damage(promised.receiver(), /* amount= */ 0))),
                 call);
     }
 
@@ -154,6 +161,11 @@ public final class CourtService implements Standing.Registry, MarketCourt {
     @Override
     public int routingWeight(ClientId seller) {
         return availabilities.routingWeight(seller);
+    }
+
+    @Override
+    public String asset() {
+        return settings.initial().asset();
     }
 
     @Override

@@ -56,5 +56,7 @@ public enum CourtStatus {
     /** A member cannot rate its own key. */
     CITES_ITSELF,
     /** The member has made as many citations as it may. A rating of 0 withdraws one. */
-    TOO_MANY_CITATIONS
+    TOO_MANY_CITATIONS,
+    /** The court's account lacks the money for a payout, which its timer then repeats. No client gets this refusal. */
+    TREASURY_SHORT
 }

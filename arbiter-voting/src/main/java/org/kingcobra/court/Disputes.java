@@ -14,6 +14,7 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 
@@ -115,9 +116,7 @@ public final class Disputes<K> {
          * @throws RefusedException with {@link LedgerStatus#ESCROW_UNKNOWN} if the escrow has never existed
          */
         public void pay(Invocation call, EscrowId escrow) {
-            call.call(new LedgerQueries.EscrowsOf(escrow.issuer(), escrow.number() - 1)).escrows().stream()
-                    .filter(held -> held.id().equals(escrow))
-                    .forEach(held -> releaseShares(call, held));
+            call.service(LedgerService.class).escrow(escrow).ifPresent(held -> releaseShares(call, held));
             call.call(new Money.Refund(escrow));
         }
 

@@ -37,8 +37,9 @@ public record MoneyTrail(
      * @param payee the other side
      * @param amount the value that was locked or paid
      * @param reference unverified text of the escrow or payment; an empty string if there is none, or after a refund
+     * @param asset the asset of the amount and of the whole trail. A service's dispute may be about any asset
      */
-    public record Disputed(State state, ClientId payer, ClientId payee, long amount, String reference) {}
+    public record Disputed(State state, ClientId payer, ClientId payee, long amount, String reference, String asset) {}
 
     /** Where disputed money is. */
     public enum State {

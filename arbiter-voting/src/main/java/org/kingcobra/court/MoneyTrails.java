@@ -19,6 +19,7 @@ import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
+import org.kingcobra.market.MarketService;
 import org.kingcobra.market.ReadAccess;
 
 /**
@@ -60,8 +61,9 @@ final class MoneyTrails {
     /** The trail of a trade's price, whose payer is the claimant. */
     static MoneyTrail ofPrice(LockedCoin price, long amount, Matter matter, Invocation call) {
         LedgerService ledger = call.service(LedgerService.class);
+        String asset = call.service(MarketService.class).asset();
         Disputed disputed = held(price.escrow, ledger)
-                .orElseGet(() -> new Disputed(State.REFUNDED, matter.claimant(), matter.accused(), amount, ""));
+                .orElseGet(() -> new Disputed(State.REFUNDED, matter.claimant(), matter.accused(), amount, "", asset));
         return follow(disputed, price.newest.coin, price.newest, ledger);
     }
 
@@ -83,7 +85,8 @@ final class MoneyTrails {
                         open.payer(),
                         open.payee(),
                         open.value(),
-                        open.reference().orElse("")));
+                        open.reference().orElse(""),
+                        open.asset()));
     }
 
     /** The payment of other clients looks like an expired one. Minting and retiring pay nothing between the sides. */
@@ -100,7 +103,8 @@ final class MoneyTrails {
                             paid.from(),
                             paid.to(),
                             paid.amount(),
-                            paid.reference().orElse(""));
+                            paid.reference().orElse(""),
+                            paid.asset());
                     CoinId coin = hop.paid().stream()
                             .max(Comparator.comparingLong(Coin::value))
                             .orElseThrow()
@@ -142,7 +146,14 @@ final class MoneyTrails {
 
     private static Payment withoutReference(Payment full) {
         return new Payment(
-                full.number(), full.time(), full.from(), full.to(), full.amount(), Optional.empty(), full.kind());
+                full.number(),
+                full.time(),
+                full.from(),
+                full.to(),
+                full.amount(),
+                Optional.empty(),
+                full.kind(),
+                full.asset());
     }
 
     private static MoneyTrail ending(Optional<Disputed> disputed, End end) {

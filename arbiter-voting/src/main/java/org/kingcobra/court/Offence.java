@@ -109,7 +109,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
                 new Ask(name, key, question, evidence, Duration.ZERO, /* allowsSplit= */ false, About.NO_MONEY));
     }
 
-    /** The loss that a proven offence has caused its victim, in the ledger's unit of value. A victim that the group does not know gets nothing. */
+    /** The loss that a proven offence has caused its victim, in the {@linkplain CourtRules#asset court's asset}. A victim that the group does not know gets nothing. */
     public record Damage(ClientId victim, long amount) {
         /**
          * Checks the values.

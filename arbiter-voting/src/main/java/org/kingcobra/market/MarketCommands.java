@@ -80,8 +80,12 @@ public final class MarketCommands {
     /** Asks for one page of a type's offers, sorted by provider. */
     public record ListOffers(TypeId type, Optional<ClientId> afterProvider) implements Query<OfferPage> {}
 
-    /** At most {@link MarketLimits#LISTED_OFFERS} offers. */
-    public record OfferPage(List<ServiceOffer> offers, boolean hasMore) {}
+    /**
+     * At most {@link MarketLimits#LISTED_OFFERS} offers.
+     *
+     * @param asset the market's asset, in which all prices and warranties are stated
+     */
+    public record OfferPage(List<ServiceOffer> offers, boolean hasMore, String asset) {}
 
     /** Asks for at most {@link MarketLimits#LISTED_TYPES} types, by number. */
     public record ListTypes(Optional<TypeId> after) implements Query<List<TypeSupply>> {}

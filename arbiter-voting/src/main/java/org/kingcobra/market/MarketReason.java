@@ -13,6 +13,7 @@ enum MarketReason implements Reason {
     PRICE_REFUNDED("the authority has returned the price to the buyer: decline the order"),
     COINS_VALUE("the coins are worth {0}"),
     COURT_NOT_MOUNTED("mount the court, or define the type without a dispute window"),
+    COURT_ASSET_DIFFERS("the market uses the asset {0}, and the court uses {1}: mount both with the same asset"),
     TYPE_NUMBER_RESERVED(
             "buyers may rely on the terms that this number had within the last 30 days: choose another number"),
     SELLER_NEEDS_BOND("join the court with a bond before you sell"),
@@ -23,7 +24,7 @@ enum MarketReason implements Reason {
     OFFERED_WARRANTY("the offer has a warranty of {0}: ask for less, or choose another seller"),
     NO_MATCHING_SELLER("no other seller in good standing offers it on these terms: look at the offers"),
     WARRANTY_NOT_LOCKED(
-            "the seller cannot lock another warranty for this buyer: accept earlier goods, or let the seller add coins or raise its limit on the loss"),
+            "the seller cannot lock another warranty for this buyer: accept earlier goods, or let the seller add coins that are not frozen or raise its limit on the loss"),
     ;
 
     private final String sentence;

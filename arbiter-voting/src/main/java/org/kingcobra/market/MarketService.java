@@ -11,6 +11,7 @@ import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.market.MarketCommands.RequestType;
@@ -34,8 +35,7 @@ public final class MarketService {
     private final SellerSelector router;
     private final Payments payments;
 
-    private MarketService(Definition service, ClientId suggestionAuthority) {
-
+    private MarketService(Definition service, ClientId suggestionAuthority, String asset) {
         service.temporaryRefusals(
                 MarketStatus.AGREED_TIME_UNKNOWN,
                 MarketStatus.REQUEST_ID_AHEAD_OF_TIME,
@@ -45,11 +45,11 @@ public final class MarketService {
                 MarketStatus.QUOTA_EXHAUSTED,
                 MarketStatus.MARKET_FULL,
                 MarketStatus.PAYMENT_NOT_HELD);
-        registry = new OfferCatalog(service);
+        registry = new OfferCatalog(service, service.setting("asset", asset));
         ReadAccess access = new ReadAccess(suggestionAuthority);
         book = new RequestStore(service, access);
         router = new SellerSelector(service, book, registry);
-        payments = new Payments(service);
+        payments = new Payments(service, asset);
         var unusedRequests = new RequestLifecycle(service, book, registry, router, payments);
         service.retainEvents(MarketLimits.EVENTS, MarketLimits.EVENT_BYTES);
 
@@ -63,15 +63,37 @@ public final class MarketService {
     }
 
     /**
-     * Returns the mount of a market. All replicas of a group need the same authority.
+     * Returns the mount of a market in the first asset. All replicas of a group need the same authority.
+     * The ledger must give it a grant: {@code LedgerConfiguration.withGrant(MarketService.TAG)}.
      *
      * @param suggestionAuthority the client that accepts and declines suggestions. It can read all trades, unless it belongs to a party
      */
     public static Mount mount(ClientId suggestionAuthority) {
-        return Services.mount(TAG, NAME, service -> new MarketService(service, suggestionAuthority));
+        return mount(suggestionAuthority, Asset.FIRST);
     }
 
-    /** A joint transaction is a trade, so a suspended client may neither send nor sign one. */
+    /**
+     * Returns the mount of a market in any asset. It refuses orders until that asset's issuer has sent a
+     * {@code Money.Grant} for {@link #TAG}.
+     *
+     * @param suggestionAuthority as in {@link #mount(ClientId)}
+     * @param asset the asset of all prices. A court must use the same one
+     */
+    public static Mount mount(ClientId suggestionAuthority, String asset) {
+        return Services.mount(TAG, NAME, service -> new MarketService(service, suggestionAuthority, asset));
+    }
+
+    /** The asset of all prices. */
+    public String asset() {
+        return payments.asset();
+    }
+
+    /** Refuses the current command if the group has a court with another asset. */
+    public void requireSameAsset(Invocation call) {
+        payments.requireSameAsset(call);
+    }
+
+    /** A joint transaction is a trade, so a suspended client may neither send nor sign one, in any asset. */
     private static void admit(JointTransaction trade, Invocation call) {
         Stream.concat(Stream.of(call.client()), trade.signers().stream())
                 .filter(party -> call.standing(party) == Standing.SUSPENDED)
@@ -160,6 +182,9 @@ public final class MarketService {
          * prefers the highest, divided by the load.
          */
         int routingWeight(ClientId seller);
+
+        /** The asset of all bonds, fees and warranties. */
+        String asset();
 
         /** The amount that a buyer pays for a dispute. */
         long disputeFee();

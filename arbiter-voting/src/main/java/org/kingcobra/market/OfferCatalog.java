@@ -43,12 +43,14 @@ final class OfferCatalog {
 
     private record RetirementEnd(TypeId type) {}
 
+    private final String asset;
     private final ServiceMap<TypeId, RetiredType> retired;
     private final LeasedMap<TypeId, RequestType> types;
     private final LeasedMap<OfferKey, StoredOffer> offers;
     private final EnvelopeDigests envelopes = new EnvelopeDigests();
 
-    OfferCatalog(Definition service) {
+    OfferCatalog(Definition service, String asset) {
+        this.asset = asset;
         retired = service.map("retired-types", TypeId.class, RetiredType.class);
         service.timer(RetirementEnd.class, (end, call) -> retired.remove(end.type));
         offers = service.leasedMap(
@@ -185,7 +187,7 @@ final class OfferCatalog {
         List<ServiceOffer> found =
                 offersIn(range, type).limit(MarketLimits.LISTED_OFFERS + 1).toList();
         int listed = Math.min(found.size(), MarketLimits.LISTED_OFFERS);
-        return new OfferPage(found.subList(0, listed), /* hasMore= */ found.size() > listed);
+        return new OfferPage(found.subList(0, listed), /* hasMore= */ found.size() > listed, asset);
     }
 
     /** Refuses unless the type is defined with this schema. */

@@ -25,6 +25,8 @@ import org.kingcobra.market.ServiceRequest.RequestTerms;
  * <p>The authority may refund these escrows at any time. The buyer then has the money, and nobody else pays instead.
  */
 final class Payments {
+    private static final ClientId ACCOUNT = Money.account(MarketService.TAG);
+
     /** An amount of 0 has no escrow, which saves its storage. */
     private record HeldMoney(Optional<EscrowId> price, Optional<EscrowId> fee, long feeAmount) {}
 
@@ -37,15 +39,39 @@ final class Payments {
     /** Like {@link SettleTrade}, with only a part of the price for the seller. */
     record SplitTrade(RequestId request, ClientId seller, long amount) implements Command<Boolean> {}
 
+    private final String asset;
     private final ServiceMap<RequestId, HeldMoney> escrows;
 
-    Payments(Definition service) {
+    Payments(Definition service, String asset) {
+        this.asset = asset;
         escrows = service.map("escrows", RequestId.class, HeldMoney.class);
         Definition forCourt = service.guardedBy(call -> call.require(
                 call.caller().equals(OptionalInt.of(MarketCourt.COURT_TAG)), MarketStatus.ONLY_FOR_THE_COURT));
         forCourt.action(PayFee.class, this::payFee);
         forCourt.command(SettleTrade.class, this::settle);
         forCourt.command(SplitTrade.class, this::split);
+    }
+
+    String asset() {
+        return asset;
+    }
+
+    void requireSameAsset(Invocation call) {
+        String ofCourt =
+                call.findService(MarketCourt.class).map(MarketCourt::asset).orElse(asset);
+        if (!ofCourt.equals(asset)) {
+            throw new RefusedException(
+                    LedgerStatus.ASSETS_DIFFER, MarketReason.COURT_ASSET_DIFFERS.with(asset, ofCourt));
+        }
+    }
+
+    /**
+     * Refuses an order in a market that is mounted wrongly. Only the step to a further seller needs the grant, and nobody
+     * would see a refusal there. So a payment of 0, which moves nothing, tests the asset and the grant now.
+     */
+    void requireUsable(Invocation call) {
+        requireSameAsset(call);
+        call.call(new Money.PayFor(ACCOUNT, new Money.Pay(ACCOUNT, 0).in(asset)));
     }
 
     Optional<EscrowId> escrow(RequestId id) {
@@ -73,18 +99,18 @@ final class Payments {
         }
     }
 
-    private static Optional<EscrowId> holdAmount(ServiceRequest request, ClientId payee, long amount, Invocation call) {
+    private Optional<EscrowId> holdAmount(ServiceRequest request, ClientId payee, long amount, Invocation call) {
         if (amount == 0) {
             return Optional.empty();
         }
-        Money.Hold hold = new Money.Hold(payee, amount, "order " + request.id().message());
+        Money.Hold hold = new Money.Hold(payee, amount, "order " + request.id().message()).in(asset);
         return Optional.of(call.call(new Money.HoldFor(request.buyer(), hold)).escrow());
     }
 
-    private static EscrowId holdCoins(RequestTerms terms, List<CoinId> coins, Invocation call) {
+    private EscrowId holdCoins(RequestTerms terms, List<CoinId> coins, Invocation call) {
         Money.Held held;
         try {
-            held = call.call(new Money.HoldCoins(terms.provider(), coins));
+            held = call.call(new Money.HoldCoins(terms.provider(), coins).in(asset));
         } catch (RefusedException refusal) {
             throw new RefusedException(
                     MarketStatus.PAYMENT_NOT_HELD, refusal.reply().statusName());
@@ -105,7 +131,8 @@ final class Payments {
     private void payFee(PayFee order, Invocation call) {
         HeldMoney held = escrows.get(order.request).orElseThrow();
         if (isRefunded(held.fee, call)) {
-            Money.Pay fee = new Money.Pay(Money.account(MarketCourt.COURT_TAG), held.feeAmount, "dispute fee");
+            Money.Pay fee =
+                    new Money.Pay(Money.account(MarketCourt.COURT_TAG), held.feeAmount, "dispute fee").in(asset);
             call.withoutQuota(() -> call.call(fee));
         } else {
             held.fee.ifPresent(id -> call.call(new Money.Release(id)));

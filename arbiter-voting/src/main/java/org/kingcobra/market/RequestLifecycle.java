@@ -104,6 +104,7 @@ final class RequestLifecycle {
     }
 
     private ServiceRequest place(RequestId id, PurchaseOrder order, Digest content, Invocation call) {
+        payments.requireUsable(call);
         ServiceOffer offer = acceptedOffer(order, call);
         ServiceRequest undated = requestOf(id, order, offer, content, call);
         ServiceRequest request = book.open(undated, deadline(undated, call));

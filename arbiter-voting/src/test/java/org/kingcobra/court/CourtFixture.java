@@ -70,7 +70,8 @@ final class CourtFixture {
     /** Deriving a key takes longer than executing a command. */
     private static final Map<String, Identity> IDENTITIES = new ConcurrentHashMap<>();
 
-    private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.defaults(key("authority"), 1_000_000_000));
+    private static final Mount LEDGER = Ledger.mount(
+            LedgerConfiguration.defaults(key("authority"), 1_000_000_000).withGrant(MarketService.TAG));
     private static final Mount MARKET = MarketService.mount(key("authority"));
 
     final ServiceHarness harness;

@@ -7,7 +7,6 @@ import static org.kingcobra.bft.testing.ServiceHarness.identity;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -35,10 +34,9 @@ import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.PartyMarket.Accuse;
-import org.kingcobra.mac.Goods;
-import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerService;
@@ -66,7 +64,7 @@ class CustomersTest {
     private static final long COINS = 10_000;
 
     private enum Resource {
-        RECEIPTS,
+        COINS,
         ORDERS,
         REQUEST_IDS,
         EVIDENCE,
@@ -77,7 +75,8 @@ class CustomersTest {
     private final ServiceHarness group = ServiceHarness.ofParties(
             PARTIES,
             3,
-            Ledger.mount(LedgerConfiguration.defaults(ClientId.AUTHORITY, 10_000_000)),
+            Ledger.mount(
+                    LedgerConfiguration.defaults(ClientId.AUTHORITY, 10_000_000).withGrant(MarketService.TAG)),
             MarketService.mount(ClientId.AUTHORITY),
             Court.mount(CourtRules.defaults(ClientId.AUTHORITY, List.of())),
             Services.mount("park", PartyMarket::declareAccuse));
@@ -91,6 +90,7 @@ class CustomersTest {
         for (String party : PARTIES) {
             new GroupAuthority(group.client(party)).permit(identity(party + " page"));
             group.client(party).call(new AssignRole(identity(party + " page").id(), Role.REGISTRAR));
+            defineAssetOf(party);
         }
         buyer = signUp("acme", "buyer");
         seller = signUp("bolt", "seller");
@@ -104,6 +104,7 @@ class CustomersTest {
         Client page = group.client(party + " page");
         ClientId id = page.call(PermitClient.signedBy(identity(name), page.groupId(), party, KeyRecovery.NONE));
         group.govern(new MintAmount(COINS, id)).orThrow();
+        defineAssetOf(name);
         return group.client(name);
     }
 
@@ -111,7 +112,7 @@ class CustomersTest {
         Client client = group.client(name);
         String text = "text-" + serial++;
         return switch (resource) {
-            case RECEIPTS -> issueReceipts(name, 8);
+            case COINS -> issueCoins(name, 8);
             case ORDERS -> client.submit(new Buy(REPORT, 10, text)).join();
             case REQUEST_IDS ->
                 RequestIds.submit(client, "id-" + serial, new Money.Pay(seller.id(), 1))
@@ -123,20 +124,18 @@ class CustomersTest {
         };
     }
 
-    /** Goods receipts need no coins, and stay for a year. */
-    private Answer<?> issueReceipts(String name, int count) {
+    /** Coins of a client's own asset cost it no money, and their payments stay for over a year. */
+    private Answer<?> issueCoins(String name, int count) {
         Client client = group.client(name);
-        long now = group.agreedTimeMicros();
-        var delivery = new JointTransaction.Delivery(
-                new Goods(client.id(), "x".repeat(64), 1, now + 365 * MarketLimits.DAY_MICROS),
-                client.id(),
-                Optional.empty(),
-                0);
-        var part = new JointTransaction.Part(
-                client.id(), "lot " + serial++, now + 60_000_000, List.of(), Collections.nCopies(count, delivery));
-        return client.submit(new Commit(
-                        JointTransaction.of(client.groupId(), List.of(part)).signUnchecked(identity(name))))
-                .join();
+        return client.submit(new Mint(1, count, client.id()).in(assetOf(name))).join();
+    }
+
+    private void defineAssetOf(String name) {
+        group.govern(new DefineAsset(assetOf(name), group.client(name).id())).orThrow();
+    }
+
+    private static String assetOf(String name) {
+        return name.replace(' ', '-');
     }
 
     private static void flood(IntFunction<Answer<?>> command) {
@@ -144,7 +143,7 @@ class CustomersTest {
     }
 
     private void fillShare(String party) {
-        List.of(64, 8, 1).forEach(count -> flood(i -> issueReceipts(party, count)));
+        List.of(Ledger.COINS_MAX, 8, 1).forEach(count -> flood(i -> issueCoins(party, count)));
     }
 
     private RequestId delivered() {
@@ -177,10 +176,12 @@ class CustomersTest {
     @Test
     void rivalsThatFillTheirSharesLeaveAPartyAllOfItsOwn() {
         List.of("cedar", "delta").forEach(this::fillShare);
-        IntStream.range(0, 20).forEach(i -> issueReceipts("acme", 64).orThrow());
+        IntStream.range(0, 270)
+                .forEach(i -> issueCoins("acme", Ledger.COINS_MAX).orThrow());
 
         List.of(Resource.values()).forEach(resource -> use(resource, "buyer").orThrow());
-        assertTrue(new GroupAuthority(group.client("acme")).usage().get(0).storedBytes() > (4 << 20) / 6);
+        long stored = new GroupAuthority(group.client("acme")).usage().get(0).storedBytes();
+        assertTrue(stored > (4 << 20) / 6, () -> stored + " bytes");
     }
 
     @Test

@@ -23,6 +23,7 @@ import org.kingcobra.court.Deposits.Lock;
 import org.kingcobra.court.MoneyTrail.Disputed;
 import org.kingcobra.court.MoneyTrail.End;
 import org.kingcobra.court.MoneyTrail.State;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -78,7 +79,8 @@ class MoneyTrailTest {
         MoneyTrail trail = judged.get(0);
         assertEquals(Collections.nCopies(5, trail), judged);
         assertEquals(
-                Optional.of(new Disputed(State.IN_ESCROW, payer.key, payee.key, PRICE, "order " + request.message())),
+                Optional.of(new Disputed(
+                        State.IN_ESCROW, payer.key, payee.key, PRICE, "order " + request.message(), Asset.FIRST)),
                 trail.disputed());
         assertEquals(List.of(rent.number() + 1, rent.number()), trail.exchanges());
         assertEquals(
@@ -96,7 +98,9 @@ class MoneyTrailTest {
         payer.client.call(new Money.Pay(employer.key, 95));
 
         MoneyTrail trail = money(payer.dispute(ignored)).orElseThrow();
-        assertEquals(Optional.of(new Disputed(State.REFUNDED, payer.key, payee.key, PRICE, "")), trail.disputed());
+        assertEquals(
+                Optional.of(new Disputed(State.REFUNDED, payer.key, payee.key, PRICE, "", Asset.FIRST)),
+                trail.disputed());
         assertTrue(trail.provesOrigin(employer.key), trail::toString);
     }
 
@@ -106,7 +110,9 @@ class MoneyTrailTest {
 
         MoneyTrail trail = money(payee.client.call(new ClaimPayment(payer.key, paid.number())))
                 .orElseThrow();
-        assertEquals(Optional.of(new Disputed(State.PAID, payer.key, payee.key, 40, "invoice 7")), trail.disputed());
+        assertEquals(
+                Optional.of(new Disputed(State.PAID, payer.key, payee.key, 40, "invoice 7", Asset.FIRST)),
+                trail.disputed());
         assertEquals(List.of(), trail.exchanges());
         assertTrue(trail.provesOrigin(employer.key), trail::toString);
 

@@ -48,7 +48,7 @@ final class PartyMarket {
         harness = ServiceHarness.ofParties(
                 List.of("judge", "ann", "bob", "eve", "sam"),
                 3,
-                Ledger.mount(LedgerConfiguration.defaults(mint, 1_000_000_000)),
+                Ledger.mount(LedgerConfiguration.defaults(mint, 1_000_000_000).withGrant(MarketService.TAG)),
                 MarketService.mount(mint),
                 Court.mount(
                         CourtRules.defaults(

@@ -42,6 +42,7 @@ import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.PartyMarket.Accuse;
 import org.kingcobra.court.PartyMarket.Convict;
 import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.DefineType;
 import org.kingcobra.market.MarketCommands.Deliver;
@@ -102,8 +103,8 @@ class PrivacyTest {
     }
 
     private MoneyTrail withheld() {
-        MoneyTrail.Disputed deposit =
-                new MoneyTrail.Disputed(MoneyTrail.State.IN_ESCROW, buyer.id(), seller.id(), 10, "deposit");
+        MoneyTrail.Disputed deposit = new MoneyTrail.Disputed(
+                MoneyTrail.State.IN_ESCROW, buyer.id(), seller.id(), 10, "deposit", Asset.FIRST);
         return new MoneyTrail(
                 Optional.of(deposit), Optional.empty(), List.of(), Optional.empty(), MoneyTrail.End.PRIVATE);
     }

@@ -12,6 +12,7 @@ import static org.kingcobra.court.CourtFixture.assertRefused;
 import static org.kingcobra.court.CourtFixture.key;
 import static org.kingcobra.court.CourtFixture.withRoll;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -82,8 +83,20 @@ class SentenceTest {
     /** Raises an alarm against a key, with a suspension of this length. */
     record Watch(ClientId key, Duration suspension) implements Command<Done> {}
 
+    /** Proves that a key has caused the client a damage. */
+    record Charge(ClientId key, long damage) implements Command<Done> {}
+
     private static final class Park {
         Park(Definition service) {
+            service.action(
+                    Charge.class,
+                    (charge, call) -> Offence.named("vandalism")
+                            .prove(
+                                    call,
+                                    charge.key,
+                                    "bench " + call.nextId(),
+                                    ByteString.EMPTY,
+                                    new Offence.Damage(call.client(), charge.damage)));
             service.action(
                     Watch.class,
                     (watch, call) -> IntStream.range(0, 6)
@@ -117,7 +130,7 @@ class SentenceTest {
     }
 
     @Test
-    void bondPaysTheVictimsAlthoughTheMoneyHasMovedAndTheRestIsBurnt() {
+    void doubleSpendPaysNobodyAndTheWholeBondIsBurnt() {
         PaymentSlip slip = promiseAndSpend(eve, 20, victim);
         assertEquals(0, eve.balance());
         redeem(victim, slip);
@@ -126,7 +139,7 @@ class SentenceTest {
         Verdict verdict = court.onlyConviction();
         Verdict.Proof proof = (Verdict.Proof) verdict.ground();
         assertEquals(
-                List.of(eve.key, 100L, 20L, 120L),
+                List.of(eve.key, 100L, 0L, 100L),
                 List.of(verdict.accused(), proof.forfeited(), proof.compensation(), victim.balance()));
         assertEquals(
                 "",
@@ -137,13 +150,42 @@ class SentenceTest {
 
         Party second = court.party("second victim", 0);
         redeem(second, promiseAndSpend(eve, 20, second));
-        assertEquals(20, second.balance());
+        assertEquals(0, second.balance());
         assertEquals(0, court.ledger().supply().retired());
         court.pass(MONTH);
-        assertEquals(60, court.ledger().supply().retired());
+        assertEquals(100, court.ledger().supply().retired());
         assertEquals(
                 List.of(Standing.UNBONDED, "", 0L),
                 List.of(eve.record().standing(), eve.record().name(), eve.balance()));
+    }
+
+    @Test
+    void thiefThatStagesADoubleSpendGetsNothingAndALiftRestoresTheWholeBond() {
+        Party thief = court.party("thief", 0);
+        redeem(thief, promiseAndSpend(eve, 50, thief));
+        assertEquals(Standing.SUSPENDED, eve.record().standing());
+
+        court.authority.call(new Lift(eve.key, "its key was stolen"));
+        court.pass(MONTH);
+        assertEquals(
+                List.of(0L, 100L, Standing.GOOD),
+                List.of(thief.balance(), eve.record().bond(), eve.record().standing()));
+    }
+
+    @Test
+    void bondPaysTheVictimsOfAServicesProofAndTheRestIsBurnt() {
+        Party second = court.party("second victim", 0);
+        victim.client.call(new Charge(eve.key, 20));
+        second.client.call(new Charge(eve.key, 20));
+        court.pass(Duration.ZERO);
+        assertEquals(
+                List.of(120L, 20L, 0L),
+                List.of(
+                        victim.balance(),
+                        second.balance(),
+                        court.ledger().supply().retired()));
+        court.pass(MONTH);
+        assertEquals(60, court.ledger().supply().retired());
     }
 
     @Test
@@ -167,7 +209,7 @@ class SentenceTest {
     void offenderWhoIsItsOwnVictimLosesHalfOfTheBond() {
         Party puppet = court.party("puppet", 0);
         for (long damage : List.of(20L, 100L, 100L)) {
-            redeem(puppet, promiseAndSpend(eve, damage, puppet));
+            puppet.client.call(new Charge(eve.key, damage));
         }
         court.pass(MONTH);
         court.pass(MONTH);
@@ -179,7 +221,7 @@ class SentenceTest {
         eve.client.call(new Leave());
         assertRefused(MarketStatus.NOT_A_MEMBER, eve.client, new RegisterOffer(GOODS, "goods", 1, 0, Optional.empty()));
         court.pass(MONTH.minusDays(1));
-        redeem(victim, promiseAndSpend(eve, 100, victim));
+        victim.client.call(new Charge(eve.key, 100));
         court.pass(MONTH);
         assertEquals(List.of(150L, 0L), List.of(victim.balance(), eve.balance()));
     }
@@ -208,7 +250,7 @@ class SentenceTest {
     @Test
     void clientCannotTakeCoinsOutOfTheCourtsAccount() {
         assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Payout(eve.key, 100));
-        assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Burn(100));
+        assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, eve.client, new Money.Burn(100));
         ClientId account = Money.account(Court.TAG);
         assertRefused(
                 LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.PayFor(account, new Money.Pay(eve.key, 100)));
@@ -275,6 +317,17 @@ class SentenceTest {
         assertEquals(List.of(lifted), eve.client.call(new ListLifts()));
         assertEquals(court.convictions().get(0).number(), lifted.verdict());
         redeem(victim, slip);
+        assertEquals(
+                List.of(Standing.GOOD, 100L),
+                List.of(eve.record().standing(), eve.record().bond()));
+        court.pass(MONTH);
+        assertEquals(Standing.GOOD, eve.record().standing());
+    }
+
+    @Test
+    void liftRestoresOnlyWhatNoVictimHasGot() {
+        victim.client.call(new Charge(eve.key, 20));
+        court.authority.call(new Lift(eve.key, "a first offence"));
         assertEquals(
                 List.of(Standing.UNBONDED, 80L),
                 List.of(eve.record().standing(), eve.record().bond()));

@@ -99,7 +99,7 @@ final class MarketBench {
         return new MarketBench(
                 ServiceHarness.with(
                         Mounts.of(1, "stakes", state -> new Stakes(stakes, new TreeSet<>())),
-                        Ledger.mount(money),
+                        Ledger.mount(money.withGrant(MarketService.TAG)),
                         MarketService.mount(AUTHORITY.id()),
                         IdempotencyService.mount(),
                         Witness.MOUNT),

@@ -28,7 +28,10 @@ class RecoveredMarketTest {
     /** Otherwise a decision or an acknowledgement that was meant for a lost entry would hit a new one. */
     @Test
     void theNumbersOfLostSuggestionsAndItemsAreNotGivenOutAgain(@TempDir Path folder) throws Exception {
-        Mount[] mounts = {Ledger.mount(LedgerConfiguration.defaults(ALICE.id(), 100)), MarketService.mount(ALICE.id())};
+        Mount[] mounts = {
+            Ledger.mount(LedgerConfiguration.defaults(ALICE.id(), 100).withGrant(MarketService.TAG)),
+            MarketService.mount(ALICE.id())
+        };
         Enqueue job = new Enqueue("jobs", ByteString.copyFromUtf8("a job"));
         long lostSuggestion;
         long lostItem;

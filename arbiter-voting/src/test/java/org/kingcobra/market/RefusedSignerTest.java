@@ -8,8 +8,9 @@ import static org.kingcobra.market.MarketBench.SIMON;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.Goods;
 import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacTransaction;
 
@@ -26,8 +27,11 @@ class RefusedSignerTest {
         MacTransaction buying = wallet(BELLA)
                 .transaction()
                 .pay(wallet(BELLA).coins().join().orThrow().get(0), SALLY.id());
-        MacTransaction selling =
-                wallet(SALLY).transaction().issue(new Goods(SALLY.id(), "haircut", 1, deadline), BELLA.id());
+        bench.harness.client(MarketBench.MINT).call(new DefineAsset("haircut", SALLY.id()));
+        bench.harness.client(SALLY).call(new MintAmount(1, SALLY.id()).in("haircut"));
+        MacTransaction selling = wallet(SALLY)
+                .transaction()
+                .pay(wallet(SALLY).in("haircut").coins().join().orThrow().get(0), BELLA.id());
         JointTransaction terms = buying.propose("", deadline).and(selling.propose("", deadline));
         JointTransaction sale = buying.sign(selling.sign(terms, SALLY), BELLA);
         for (Identity party : List.of(BELLA, SALLY, SIMON)) {

@@ -128,7 +128,8 @@ public final class CourtCosts {
     private static ServiceCosts court(List<ClientId> roll) {
         return new ServiceCosts(
                 "court",
-                Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE)),
+                Ledger.mount(
+                        LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE).withGrant(MarketService.TAG)),
                 MarketService.mount(MINT.id()),
                 Court.mount(CourtRules.defaults(MINT.id(), roll).withBond(0).withFeePerSeat(0)));
     }

@@ -61,7 +61,8 @@ public final class MarketCosts {
 
     public static final ServiceCosts COMMANDS = new ServiceCosts(
                     "market",
-                    Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE)),
+                    Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE)
+                            .withGrant(MarketService.TAG)),
                     MarketService.mount(MINT.id()))
             .add("define type, all taken", replica -> {
                 crowd(replica, MarketLimits.TYPES, MarketLimits.TYPES_PER_CLIENT, i -> type(1_000 + i));

@@ -38,6 +38,7 @@ import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Verdict;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Payment;
 
 /** The verdicts by their kind of evidence, each with its evidence, its error and its receipt; and the authority's lifts. */
@@ -264,8 +265,9 @@ final class VerdictSection {
             case PAID -> "Already paid";
         };
         return Html.of(
-                "{} from {} for {}{}<small>{} when the case opened.</small>",
+                "{}{} from {} for {}{}<small>{} when the case opened.</small>",
                 Html.number(money.amount()),
+                Html.when(!money.asset().equals(Asset.FIRST), " units of {}", money.asset()),
                 names.of(money.payer()),
                 names.of(money.payee()),
                 Html.when(!money.reference().isEmpty(), ": {}", Html.quoted(money.reference())),

@@ -102,7 +102,7 @@ public final class ConsoleTown {
     public static Mount[] mounts() {
         ClientId authority = key("authority");
         return new Mount[] {
-            Ledger.mount(LedgerConfiguration.defaults(authority, 1_000_000_000)),
+            Ledger.mount(LedgerConfiguration.defaults(authority, 1_000_000_000).withGrant(MarketService.TAG)),
             FusionService.MOUNT,
             MarketService.mount(authority),
             Court.mount(CourtRules.defaults(authority, List.of())),

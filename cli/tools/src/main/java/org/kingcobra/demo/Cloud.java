@@ -120,7 +120,7 @@ public final class Cloud implements AutoCloseable {
                 (1_000 * population.with(MemberBehavior.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
         PanelAssumptions defaults = PanelAssumptions.DEFAULT;
         return List.of(
-                Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP)),
+                Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP).withGrant(MarketService.TAG)),
                 FusionService.MOUNT,
                 MarketService.mount(authority),
                 Court.mount(CourtRules.defaults(authority, roll)

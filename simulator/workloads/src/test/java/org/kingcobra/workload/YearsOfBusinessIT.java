@@ -86,7 +86,8 @@ class YearsOfBusinessIT {
                 GroupOptions.DEFAULT
                         .withFolder(folder, Durability.ASYNC)
                         .withManualClock(() -> Instant.EPOCH.plus(nowMicros.get(), ChronoUnit.MICROS)),
-                Ledger.mount(LedgerConfiguration.defaults(root, 1_000_000_000_000L)),
+                Ledger.mount(
+                        LedgerConfiguration.defaults(root, 1_000_000_000_000L).withGrant(MarketService.TAG)),
                 FusionService.MOUNT,
                 MarketService.mount(root),
                 Court.mount(CourtRules.defaults(root, Lists.transform(arbiters, YearsOfBusinessIT::key))),

@@ -41,6 +41,7 @@ import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.court.client.Litigant;
+import org.kingcobra.mac.Asset;
 
 /** The {@link Interpreter}'s verbs for the court. */
 record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
@@ -182,6 +183,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
         trail.disputed()
                 .ifPresent(money -> row.append(" money=" + money.state() + " amount=" + money.amount() + " payer="
                                 + names.name(money.payer()))
+                        .append(money.asset().equals(Asset.FIRST) ? "" : " asset=" + money.asset())
                         .append(money.reference().isEmpty() ? "" : " reference=" + SafeText.json(money.reference())));
         trail.coin().ifPresent(coin -> row.append(" coin=").append(coin.serial()));
         row.append(

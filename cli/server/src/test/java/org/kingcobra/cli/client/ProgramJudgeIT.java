@@ -21,7 +21,7 @@ import org.kingcobra.mac.CoinId;
 class ProgramJudgeIT {
     private static final ClientId KEY = ServiceHarness.identity("bob").id();
     private static final MoneyTrail MONEY = new MoneyTrail(
-            Optional.of(new MoneyTrail.Disputed(MoneyTrail.State.IN_ESCROW, KEY, KEY, 10, "")),
+            Optional.of(new MoneyTrail.Disputed(MoneyTrail.State.IN_ESCROW, KEY, KEY, 10, "", "EUR")),
             Optional.of(new CoinId(7)),
             List.of(5L),
             Optional.empty(),
@@ -56,7 +56,7 @@ class ProgramJudgeIT {
     @Test
     void programReadsTheMoneyAndThatAHopIsMissing() {
         String money = """
-                "money":{"disputed":{"state":"IN_ESCROW","payer":"%1$s","payee":"%1$s","amount":10,"reference":""},\
+                "money":{"disputed":{"state":"IN_ESCROW","payer":"%1$s","payee":"%1$s","amount":10,"reference":"","asset":"EUR"},\
                 "coin":{"serial":7},"exchanges":[5],"origin":null,"end":"MISSING"}""".formatted(KEY.toHex());
         assertEquals(Vote.REJECT, judge("grep -qF '" + money + "' && echo reject", Duration.ofMinutes(1)));
     }
