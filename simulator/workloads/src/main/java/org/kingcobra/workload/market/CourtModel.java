@@ -371,7 +371,11 @@ final class CourtModel {
     /** Compares a replica's court with the model. Both have seen the same batches. */
     void compare(BatchExecutor executor) {
         CourtService court = executor.service(CourtService.class);
-        long held = executor.service(LedgerService.class).balance(Money.account(Court.TAG));
+        long held = MarketInvariants.definedAsset(executor)
+                .map(asset -> executor.service(LedgerService.class)
+                        .balance(Money.account(Court.TAG), asset)
+                        .value())
+                .orElse(0L);
         if (held != court.liabilities()) {
             broken("the court's account holds " + held + ", and the court owes " + court.liabilities());
         }

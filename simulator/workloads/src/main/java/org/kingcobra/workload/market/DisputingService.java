@@ -8,6 +8,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.court.CourtCommands.LookUpRules;
 import org.kingcobra.court.Disputes;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.mac.EscrowId;
@@ -34,7 +35,9 @@ public final class DisputingService {
         service.event(ClaimSettled.class);
         service.command(Complain.class, (complaint, call) -> {
             long id = call.nextId();
-            EscrowId price = call.call(new Money.Hold(complaint.accused, PRICE)).escrow();
+            String asset = call.call(new LookUpRules()).asset();
+            EscrowId price = call.call(new Money.Hold(complaint.accused, PRICE).in(asset))
+                    .escrow();
             long number = claims.about(price).open(call, id, complaint.accused, "Was the work poor?", complaint.work);
             jobs.put(id, new DisputedJob(price, number));
             return number;

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
@@ -29,14 +30,19 @@ import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.CourtService;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Payment;
+import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.market.MarketCommands.ListOpenRequests;
 import org.kingcobra.market.MarketCommands.LookUpRequest;
 import org.kingcobra.market.MarketCommands.LookUpTrade;
 import org.kingcobra.market.MarketEvents;
+import org.kingcobra.market.MarketService;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model.Order;
@@ -115,12 +121,14 @@ final class MarketInvariants implements Check {
         if (order.lastSequence() == checked) {
             known.model().running.endBatch(event.executor().outageMicros());
             money(event);
+            slips(event);
             rounds(event);
             convictions(event);
             known.model().court.compare(event.executor());
         } else {
             known.model().takeSettled(); // the deal ended long ago, so others may hold the coins by now
             known.model().cheats.takeProven();
+            known.model().takeUnpaid();
         }
         known.model().takeWrong().forEach(what -> findings.add(DEADLINES_ARE_MET, event, what));
         known.model().court.takeWrong().forEach(wrong -> findings.add(wrong.invariant(), event, wrong.what()));
@@ -175,6 +183,12 @@ final class MarketInvariants implements Check {
         LedgerService ledger = event.executor().service(LedgerService.class);
         List<Hop> hops = newHops(ledger);
         known.model().court.saw(hops);
+        String asset = event.executor().service(MarketService.class).asset();
+        hops.stream()
+                .map(Hop::payment)
+                .filter(payment -> !payment.asset().equals(asset) && payment.kind() != Payment.Kind.MINTED)
+                .forEach(payment ->
+                        findings.add(DEADLINES_ARE_MET, event, payment + " is not in the market's asset " + asset));
         for (Settled settled : known.model().takeSettled()) {
             Optional<ClientId> owner = ledger.owner(settled.coin());
             if (!owner.equals(Optional.of(settled.owner()))
@@ -194,13 +208,36 @@ final class MarketInvariants implements Check {
         long ofTrades = known.model()
                 .routing
                 .escrowed(known.model().running, event.executor().service(CourtService.class));
-        long escrowed = ledger.supply().escrowed();
+        long escrowed = definedAsset(event.executor())
+                .map(name -> ledger.supply(name).escrowed())
+                .orElse(0L);
         if (escrowed != promised + ofTrades) {
             findings.add(
                     DEADLINES_ARE_MET,
                     event,
                     escrowed + " are in escrow at " + known.model().nowMicros() + ", and should be " + promised
                             + " and for trades " + ofTrades);
+        }
+    }
+
+    /** The asset of market and court, once the first client has defined it. */
+    static Optional<String> definedAsset(BatchExecutor executor) {
+        return MoneyTrailModel.read(
+                        new LookUpAsset(executor.service(MarketService.class).asset()), OUTSIDER, executor)
+                .map(Asset::name);
+    }
+
+    private void slips(Executed event) {
+        String asset = event.executor().service(MarketService.class).asset();
+        for (PaymentSlip slip : known.model().takeUnpaid()) {
+            ClientId payer = slip.signer().asId();
+            if (MoneyTrailModel.read(new HoldingsOf(payer).in(asset), payer, event.executor())
+                    .orElse(List.of())
+                    .stream()
+                    .anyMatch(coin -> coin.to(slip.receiver()).equals(slip.spend()))) {
+                findings.add(
+                        DEADLINES_ARE_MET, event, "a slip is not honoured although its payer has the coin: " + slip);
+            }
         }
     }
 

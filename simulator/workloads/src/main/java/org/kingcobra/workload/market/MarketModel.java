@@ -31,6 +31,7 @@ import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.market.MarketCommands.ReplyToRequest;
@@ -51,13 +52,7 @@ final class MarketModel implements Model {
     static final Duration ID_RETENTION = Duration.ofDays(3_650);
 
     /** A coin in escrow. It goes to the payee if released before the deadline, and back to the payer otherwise. */
-    record Deal(ClientId payer, ClientId payee, Coin coin, long deadlineMicros) {
-        boolean isReservationFor(PaymentSlip slip) {
-            return payer.equals(payee)
-                    && payer.equals(slip.signer().asId())
-                    && coin.to(slip.receiver()).equals(slip.spend());
-        }
-    }
+    record Deal(ClientId payer, ClientId payee, Coin coin, long deadlineMicros) {}
 
     /** The holder of a coin after its deal has ended. */
     record Settled(CoinId coin, ClientId owner, String how) {}
@@ -67,6 +62,7 @@ final class MarketModel implements Model {
     private final Map<UsedId, Outcome> outcomes = new HashMap<>(); // never iterated
     private final TreeMap<EscrowId, Deal> open = new TreeMap<>();
     private final List<Settled> settled = new ArrayList<>();
+    private final List<PaymentSlip> unpaid = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
 
     final RunningTime running;
@@ -108,6 +104,13 @@ final class MarketModel implements Model {
                 .toList();
         payersByAmount.clear();
         settled.clear();
+        return taken;
+    }
+
+    /** The slips that were brought in time and not paid, since the last call. Their coins must have left their payers. */
+    List<PaymentSlip> takeUnpaid() {
+        List<PaymentSlip> taken = List.copyOf(unpaid);
+        unpaid.clear();
         return taken;
     }
 
@@ -195,7 +198,7 @@ final class MarketModel implements Model {
         NamedRequest.decode(payload, Money.Refund.class).ifPresent(refund -> end(refund.escrow(), signer, false));
     }
 
-    /** A reserved coin goes to the receiver whom the slip names, if the slip is redeemed in time. */
+    /** A free coin goes to the receiver whom the slip names, if the slip is redeemed in time. */
     private void redeem(Redeem redeem, ClientId signer, Reply reply) {
         PaymentSlip slip = redeem.slip();
         boolean isPaid = NamedRequest.answer(redeem, reply)
@@ -210,15 +213,11 @@ final class MarketModel implements Model {
             return;
         }
         cheats.redeemed(slip, isPaid);
-        Optional<EscrowId> reservation = open.entrySet().stream()
-                .filter(entry -> entry.getValue().isReservationFor(slip))
-                .map(Map.Entry::getKey)
-                .findFirst();
         if (isPaid) {
             tally.count(Kind.SLIPS);
-            reservation.ifPresent(id -> settle(id, signer, "by a slip"));
-        } else if (reservation.isPresent()) {
-            wrong.add("a slip is not honoured although its coin is reserved: " + slip + reply);
+            settled.add(new Settled(slip.spend().coin(), signer, "by a slip"));
+        } else if (!reply.is(LedgerStatus.COIN_IN_ESCROW)) {
+            unpaid.add(slip);
         }
     }
 

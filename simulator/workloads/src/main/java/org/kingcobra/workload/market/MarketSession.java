@@ -14,6 +14,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.market.MarketLimits;
@@ -66,17 +67,24 @@ final class MarketSession implements Session {
         return ImmutableList.of(
                 Ledger.mount(ledger(authority)),
                 FusionService.MOUNT,
-                MarketService.mount(authority),
+                MarketService.mount(authority, asset(setting)),
                 Court.mount(CourtRules.defaults(authority, setting.clients())
+                        .withAsset(asset(setting))
                         .withBond(BOND)
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),
                 IdempotencyService.mount(MarketModel.ID_RETENTION),
                 DisputingService.MOUNT);
     }
 
+    /** Every fourth run trades in a further asset, which the first client defines. */
+    static String asset(Setting setting) {
+        return setting.genesis().groupId().bytes().byteAt(3) % 4 == 0 ? "EUR" : Asset.FIRST;
+    }
+
     /** In every second run, payments leave the ledger so soon that the trails of some cases lack a hop. */
     private LedgerConfiguration ledger(ClientId authority) {
-        LedgerConfiguration defaults = LedgerConfiguration.defaults(authority, SUPPLY_CAP);
+        LedgerConfiguration defaults =
+                LedgerConfiguration.defaults(authority, SUPPLY_CAP).withGrant(MarketService.TAG);
         boolean isShort = setting.genesis().groupId().bytes().byteAt(1) % 2 == 0;
         Duration retention = Duration.of(READINGS_PER_RETENTION * calendar.readingMicros(), ChronoUnit.MICROS);
         return isShort ? defaults.withRetention(retention) : defaults;

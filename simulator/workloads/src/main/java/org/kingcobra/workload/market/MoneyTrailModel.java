@@ -23,6 +23,7 @@ import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Payment;
+import org.kingcobra.market.MarketService;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
@@ -87,7 +88,10 @@ final class MoneyTrailModel {
         Optional<MoneyTrail> shown = matter.money()
                 .filter(trail -> trail.disputed()
                         .filter(money -> money.payer().equals(matter.claimant())
-                                && money.payee().equals(matter.accused()))
+                                && money.payee().equals(matter.accused())
+                                && money.asset()
+                                        .equals(executor.service(MarketService.class)
+                                                .asset()))
                         .isPresent());
         if (shown.isEmpty()) {
             wrong.accept("case " + number + " does not show its escrow: " + matter.money());
@@ -164,7 +168,7 @@ final class MoneyTrailModel {
                         .map(decision -> new Hearing(decision.matter(), decision.panels())));
     }
 
-    private static <R> Optional<R> read(Query<R> query, ClientId reader, BatchExecutor executor) {
+    static <R> Optional<R> read(Query<R> query, ClientId reader, BatchExecutor executor) {
         return NamedRequest.answer(query, executor.read(reader, NamedRequest.TAG, NamedRequest.payloadOf(query)))
                 .value();
     }

@@ -86,6 +86,10 @@ final class Participant extends ClientProgram {
             return setting.genesis().groupId();
         }
 
+        String asset() {
+            return MarketSession.asset(setting);
+        }
+
         boolean isCheat() {
             return cheats(setting).contains(id());
         }

@@ -6,15 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.MacTransaction;
 import org.kingcobra.mac.Money;
+import org.kingcobra.market.MarketService;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
@@ -33,15 +37,23 @@ final class PaymentActivity extends Activity {
 
     PaymentActivity(Role role, Client client, RandomStream random) {
         super(role, client, random);
-        this.ledger = new MacClient(client);
+        this.ledger = new MacClient(client).in(role.asset());
         role.outbox().retry(client, Transfer.class).forEach(role::expect);
     }
 
-    /** The mint gives every client its first coins. */
+    /** The mint gives every client its first coins. In a further asset, each also gets money of the first one, which must never move. */
     void mintOnce() {
-        if (role.isFounder()) {
-            role.all().forEach(one -> once("coins for " + one, () -> new Mint(VALUE, Ledger.COINS_MAX, one)));
+        if (!role.isFounder()) {
+            return;
         }
+        if (!role.asset().equals(Asset.FIRST)) {
+            once("asset", () -> new DefineAsset(role.asset(), role.id()));
+            once("grant", () -> new Money.Grant(MarketService.TAG, true).in(role.asset()));
+            role.all().forEach(one -> once("decoy for " + one, () -> new MintAmount(Ledger.COINS_MAX, one)));
+        }
+        role.all()
+                .forEach(one ->
+                        once("coins for " + one, () -> new Mint(VALUE, Ledger.COINS_MAX, one).in(role.asset())));
     }
 
     @Override
@@ -49,7 +61,7 @@ final class PaymentActivity extends Activity {
         mintOnce();
         if (role.isFounder()) {
             if (random.below(KINDS) < role.all().size()) { // It mints as many coins as the others retire.
-                send(new Mint(VALUE, 1, random.pick(role.all())));
+                send(new Mint(VALUE, 1, random.pick(role.all())).in(role.asset()));
             }
         }
         switch (random.below(KINDS)) {
@@ -70,13 +82,14 @@ final class PaymentActivity extends Activity {
         return role.other(random);
     }
 
-    /** A coin to spend. If there is none, it queries the ledger for more. */
+    /** A coin to spend, which no slip has promised. If there is none, it queries the ledger for more. */
     Optional<MacCoin> take() {
         if (hand.isEmpty()) {
             look();
             return Optional.empty();
         }
-        return Optional.of(hand.remove(random.below(hand.size())));
+        return Optional.of(hand.remove(random.below(hand.size())))
+                .filter(coin -> role.outbox().assign(coin, Outbox.Use.PAYMENT));
     }
 
     private void look() {
@@ -108,7 +121,7 @@ final class PaymentActivity extends Activity {
     private void hold() {
         ClientId payee = receiver();
         long deadline = role.calendar().readingAfter(1 + random.below(READINGS_MAX));
-        role.expect(client.submit(new OpenEscrow(payee, VALUE, deadline))
+        role.expect(client.submit(new OpenEscrow(payee, VALUE, deadline).in(role.asset()))
                 .thenAccept(answer -> answer.value().ifPresent(opened -> {
                     held.add(opened.escrow());
                     role.mail(payee).escrows().add(opened.escrow());

@@ -3,7 +3,6 @@ package org.kingcobra.workload.market;
 import java.util.ArrayDeque;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.BlankSlip;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.PaymentSlip;
@@ -12,8 +11,8 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**
- * Payment slips. Each step is separate, so that payer and receiver can crash between any two. A coin is reserved, and
- * the slip is signed, handed over and redeemed, perhaps late or twice. A cheat reserves nothing and promises one coin
+ * Payment slips. Each step is separate, so that payer and receiver can crash between any two. A coin is made, and
+ * the slip is signed, handed over and redeemed, perhaps late or twice. A cheat promises one coin
  * to everybody. It often spends that coin at once, because a coin that its next fee takes would prove nothing.
  */
 final class SlipActivity extends Activity {
@@ -24,12 +23,12 @@ final class SlipActivity extends Activity {
 
     private final MacClient ledger;
     private final PaymentActivity paying;
-    private final ArrayDeque<BlankSlip> blank = new ArrayDeque<>();
+    private final ArrayDeque<MacCoin> made = new ArrayDeque<>();
     private final ArrayDeque<PaymentSlip> signed = new ArrayDeque<>();
 
     SlipActivity(Role role, Client client, RandomStream random, PaymentActivity paying) {
         super(role, client, random);
-        this.ledger = new MacClient(client);
+        this.ledger = new MacClient(client).in(role.asset());
         this.paying = paying;
     }
 
@@ -38,14 +37,14 @@ final class SlipActivity extends Activity {
         ArrayDeque<PaymentSlip> received = role.mail(role.id()).slips();
         if (!signed.isEmpty()) {
             handOver(signed.remove());
-        } else if (!blank.isEmpty()) {
-            signed.add(sign(blank.remove()));
+        } else if (!made.isEmpty()) {
+            signed.add(sign(made.remove()));
         } else if (!received.isEmpty() && random.below(2) == 0) {
             bring(received.remove());
         } else if (role.isCheat()) {
             paying.take().ifPresent(this::promiseToAll);
         } else {
-            reserve();
+            makeCoin();
         }
     }
 
@@ -53,14 +52,16 @@ final class SlipActivity extends Activity {
         return role.calendar().readingAfter(1 + random.below(READINGS_MAX));
     }
 
-    private void reserve() {
-        role.expect(ledger.reserve(PaymentActivity.VALUE, deadlineMicros())
-                .thenAccept(answer -> answer.value().ifPresent(blank::add)));
+    private void makeCoin() {
+        role.expect(ledger.coin(PaymentActivity.VALUE)
+                .thenAccept(answer -> answer.value()
+                        .filter(coin -> role.outbox().assign(coin, Outbox.Use.SLIP))
+                        .ifPresent(made::add)));
     }
 
     /** The receiver is another participant, or the payer itself, which then gets the coin back. */
-    private PaymentSlip sign(BlankSlip slip) {
-        return slip.payTo(random.below(4) == 0 ? role.id() : role.other(random), role.signer());
+    private PaymentSlip sign(MacCoin coin) {
+        return coin.promise(random.below(4) == 0 ? role.id() : role.other(random), role.signer(), deadlineMicros());
     }
 
     private void handOver(PaymentSlip slip) {

@@ -33,6 +33,7 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
@@ -62,7 +63,7 @@ class MarketInvariantsTest {
     private static final RequestedOperation REFUSED = spend(99, 0, BOB);
 
     private final ServiceHarness harness = ServiceHarness.with(
-            Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000)),
+            Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000).withGrant(MarketService.TAG)),
             FusionService.MOUNT,
             MarketService.mount(MINT.id()),
             Court.mount(CourtRules.defaults(MINT.id(), List.of())));
@@ -209,11 +210,21 @@ class MarketInvariantsTest {
     }
 
     @Test
-    void aSlipThatIsNotHonouredThoughItsCoinIsReservedIsFound() {
+    void aSlipThatIsNotHonouredThoughItsCoinIsFreeIsFound() {
         begin();
-        order(BOB, slip(opened(order(ALICE, hold(ALICE))).coin().serial(), BOB));
+        order(BOB, slip(1, BOB));
         assertEquals(List.of(), found());
-        order(BOB, REFUSED, slip(opened(order(ALICE, hold(ALICE))).coin().serial(), BOB));
+        order(BOB, REFUSED, slip(2, BOB));
+        assertEquals(List.of(DEADLINES_ARE_MET), found());
+    }
+
+    @Test
+    void aPaymentInAnotherAssetThanTheMarketsIsFound() {
+        begin();
+        order(MINT, RequestedOperation.of(new DefineAsset("EUR", MINT.id())));
+        order(MINT, RequestedOperation.of(new Mint(1, 1, ALICE.id()).in("EUR")));
+        assertEquals(List.of(), found());
+        order(ALICE, RequestedOperation.of(new Money.Pay(BOB.id(), 1).in("EUR")));
         assertEquals(List.of(DEADLINES_ARE_MET), found());
     }
 
