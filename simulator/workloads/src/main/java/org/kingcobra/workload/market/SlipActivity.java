@@ -3,7 +3,6 @@ package org.kingcobra.workload.market;
 import java.util.ArrayDeque;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.BlankSlip;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.PaymentSlip;
@@ -24,7 +23,7 @@ final class SlipActivity extends Activity {
 
     private final MacClient ledger;
     private final PaymentActivity paying;
-    private final ArrayDeque<BlankSlip> blank = new ArrayDeque<>();
+    private final ArrayDeque<MacCoin> blank = new ArrayDeque<>();
     private final ArrayDeque<PaymentSlip> signed = new ArrayDeque<>();
 
     SlipActivity(Role role, Client client, RandomStream random, PaymentActivity paying) {
@@ -54,13 +53,13 @@ final class SlipActivity extends Activity {
     }
 
     private void reserve() {
-        role.expect(ledger.reserve(PaymentActivity.VALUE, deadlineMicros())
+        role.expect(ledger.coin(PaymentActivity.VALUE)
                 .thenAccept(answer -> answer.value().ifPresent(blank::add)));
     }
 
     /** The receiver is another participant, or the payer itself, which then gets the coin back. */
-    private PaymentSlip sign(BlankSlip slip) {
-        return slip.payTo(random.below(4) == 0 ? role.id() : role.other(random), role.signer());
+    private PaymentSlip sign(MacCoin coin) {
+        return coin.promise(random.below(4) == 0 ? role.id() : role.other(random), role.signer(), deadlineMicros());
     }
 
     private void handOver(PaymentSlip slip) {
