@@ -34,12 +34,11 @@ import org.kingcobra.bft.time.NetEvent;
 import org.kingcobra.bft.time.NetId;
 import org.kingcobra.bft.time.RecordedEvent;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.Goods;
-import org.kingcobra.mac.GoodsReceipt;
 import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
@@ -67,11 +66,12 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workload;
 
 /**
- * Traders with the shipped clients swap coins and receipts, replay each other's transactions, crash, and log to an EventNet.
+ * Traders with the shipped clients swap coins of two assets, replay each other's transactions, crash, and log to an EventNet.
  * A plain model decides which commits must succeed. The workload is not registered, so it changes no recorded schedule.
  */
 class JointTradeSimulationTest {
     private static final long EXPIRY_MICROS = 30 * 86_400_000_000L;
+    private static final String TEA = "tea";
     private static final Set<String> SEEN = new ConcurrentSkipListSet<>();
 
     @SimTest(schedules = 8)
@@ -119,7 +119,7 @@ class JointTradeSimulationTest {
     static void theSchedulesReachedEachKindOfAnswer() {
         assertTrue(
                 SEEN.containsAll(
-                        List.of("DONE", "ALREADY_COMMITTED", "HOP_GONE_BY", "handed over", "caused", "compared")),
+                        List.of("DONE", "ALREADY_COMMITTED", "HOP_GONE_BY", "two assets", "caused", "compared")),
                 SEEN::toString);
     }
 
@@ -199,7 +199,11 @@ class JointTradeSimulationTest {
             client = Optional.of(newClient);
             task = CompletableFuture.completedFuture(0);
             if (number == 0) {
-                bazaar.setting.clients().forEach(holder -> task = newClient.submit(new Mint(1, 2, holder)));
+                task = newClient.submit(new DefineAsset(TEA, me.id()));
+                for (ClientId holder : bazaar.setting.clients()) {
+                    task = newClient.submit(new Mint(1, 2, holder));
+                    task = newClient.submit(new Mint(1, 2, holder).in(TEA));
+                }
                 task = newClient.submit(new CreateNet("trades", bazaar.setting.clients()));
             }
         }
@@ -234,19 +238,20 @@ class JointTradeSimulationTest {
                 } else {
                     task = wallet.coins()
                             .thenAcceptBoth(
-                                    wallet.receipts(),
-                                    (coins, receipts) -> offer(wallet, coins.orThrow(), receipts.orThrow()));
+                                    wallet.in(TEA).coins(),
+                                    (coins, tea) -> offer(
+                                            wallet, coins.orThrow(), tea.value().orElse(List.of())));
                 }
             }
         }
 
-        private void offer(MacClient wallet, List<MacCoin> coins, List<GoodsReceipt> receipts) {
+        private void offer(MacClient wallet, List<MacCoin> coins, List<MacCoin> tea) {
             ClientId partner = random.pick(bazaar.setting.clients().stream()
                     .filter(other -> !other.equals(me.id()))
                     .toList());
-            MacTransaction side = wallet.transaction().issue(new Goods(me.id(), "tea", 1, EXPIRY_MICROS), partner);
+            MacTransaction side = wallet.transaction();
             coins.stream().limit(1).forEach(coin -> side.pay(coin, partner));
-            receipts.stream().limit(random.below(2)).forEach(receipt -> side.handOver(receipt, partner));
+            tea.stream().limit(random.below(2)).forEach(coin -> side.pay(coin, partner));
             long deadline = random.below(4) == 0 ? bazaar.setting.passedMicros().getAsLong() + 1 : EXPIRY_MICROS;
             JointTransaction proposal = side.propose("order " + random.nextLong(), deadline);
             Function<JointTransaction, JointTransaction> cosigner = bazaar.cosigners.remove(partner);
@@ -257,7 +262,7 @@ class JointTradeSimulationTest {
             try {
                 bazaar.signed.add(side.sign(cosigner.apply(proposal), me));
             } catch (IllegalArgumentException staleProposal) {
-                assertEquals("expected each coin and each receipt once", staleProposal.getMessage());
+                assertEquals("expected each coin once", staleProposal.getMessage());
             }
         }
 
@@ -319,17 +324,23 @@ class JointTradeSimulationTest {
                     .toList();
             List<String> uses = new ArrayList<>(List.of(trade.id().toString()));
             spends.forEach(spend -> uses.add(spend.coin() + " " + spend.hop()));
-            trade.parts()
-                    .forEach(part -> part.deliveries()
-                            .forEach(delivery ->
-                                    delivery.receipt().ifPresent(id -> uses.add(id + " " + delivery.hop()))));
             assertEquals(
-                    command.agreedTimeMicros() < trade.deadlineMicros() && Collections.disjoint(used, uses),
+                    !spends.isEmpty()
+                            && command.agreedTimeMicros() < trade.deadlineMicros()
+                            && Collections.disjoint(used, uses),
                     reply.isDone(),
                     reply::toString);
             SEEN.add(reply.statusName());
             if (reply.isDone()) {
-                SEEN.add(uses.size() > 1 + spends.size() ? "handed over" : "issued");
+                SEEN.add(
+                        trade.parts().stream()
+                                                .flatMap(part -> part.payments().stream())
+                                                .map(CoinPayment::asset)
+                                                .distinct()
+                                                .count()
+                                        > 1
+                                ? "two assets"
+                                : "one asset");
                 used.addAll(uses);
                 spends.forEach(spend -> holders.set((int) spend.coin().serial() - 1, spend.receiver()));
             }

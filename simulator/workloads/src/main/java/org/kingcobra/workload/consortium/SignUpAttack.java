@@ -6,7 +6,6 @@ import static org.kingcobra.sim.check.InvariantId.CUSTOMER_ROOM;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,12 +36,14 @@ import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.CourtRules;
-import org.kingcobra.mac.Goods;
 import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.MakeCoin;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.CreateQueue;
@@ -86,7 +87,7 @@ final class SignUpAttack {
     private static final TypeId TYPE = new TypeId(1);
 
     private enum Resource {
-        RECEIPTS,
+        COINS,
         PAYMENTS,
         TIMERS,
         REQUEST_IDS,
@@ -160,8 +161,8 @@ final class SignUpAttack {
                 signUpVandal(party);
             }
         }
-        vandals.forEach(vandal -> flood(vandal, Resource.RECEIPTS));
-        List.of(Resource.RECEIPTS, Resource.TIMERS, Resource.REQUEST_IDS).forEach(resource -> flood(rival, resource));
+        vandals.forEach(vandal -> flood(vandal, Resource.COINS));
+        List.of(Resource.COINS, Resource.TIMERS, Resource.REQUEST_IDS).forEach(resource -> flood(rival, resource));
         honest.forEach(customer -> use(customer, random.pick(Resource.class)));
         demand(hostage, new AcceptGoods(trades.get(0)));
         demand(hostage, new Dispute(trades.get(1)));
@@ -260,7 +261,7 @@ final class SignUpAttack {
     private Answer<?> consume(Identity key, Resource resource, boolean isGreedy) {
         String text = "x".repeat(isGreedy ? 1 + random.below(MarketLimits.BODY_BYTES) : 100);
         return switch (resource) {
-            case RECEIPTS -> send(key, receipts(key, isGreedy ? 1 + random.below(64) : 1));
+            case COINS -> shuffleCoins(key, isGreedy ? 1 + random.below(Ledger.COINS_MAX) : 1);
             case PAYMENTS -> send(key, new Money.Pay(random.pick(honest).key.id(), 1));
             case TIMERS -> send(key, new ScarceResourceService.Postpone(text));
             case REQUEST_IDS -> {
@@ -279,17 +280,21 @@ final class SignUpAttack {
         };
     }
 
-    /** Goods receipts need no coins, and stay for a year. */
-    private Commit receipts(Identity key, int count) {
-        long now = group.state().agreedTimeMicros();
-        var delivery = new JointTransaction.Delivery(
-                new Goods(key.id(), "x".repeat(64), 1, now + 365 * ModelSales.DAY_MICROS),
-                key.id(),
-                Optional.empty(),
-                0);
+    /** A client that pays its coins to itself loses nothing, and the payment stays for over a year with each coin. */
+    private Answer<?> shuffleCoins(Identity key, int count) {
+        LedgerService ledger = group.state().service(LedgerService.class);
+        for (int held = ledger.holdings(key.id()).size(); held < count; held++) {
+            send(key, new MakeCoin(1, Optional.empty()));
+        }
+        List<CoinPayment> payments = ledger.holdings(key.id()).stream()
+                .limit(count)
+                .map(coin -> new CoinPayment(coin.to(key.id()), coin.value()))
+                .toList();
         var part = new JointTransaction.Part(
-                key.id(), "lot " + serial++, now + 60_000_000, List.of(), Collections.nCopies(count, delivery));
-        return new Commit(JointTransaction.of(group.groupId(), List.of(part)).signUnchecked(key));
+                key.id(), "lot " + serial++, group.state().agreedTimeMicros() + 60_000_000, payments);
+        return send(
+                key,
+                new Commit(JointTransaction.of(group.groupId(), List.of(part)).signUnchecked(key)));
     }
 
     /** The evidence is the claimant's, so the defence takes no more of the accused's allowance than a small step. */

@@ -57,11 +57,8 @@ import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
-import org.kingcobra.mac.LedgerQueries.KeyHoldings;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.PaymentPage;
-import org.kingcobra.mac.LedgerQueries.ReceiptPage;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
@@ -155,8 +152,10 @@ final class LedgerModel {
         query(HopsAfter.class, trails::page);
         query(EscrowsOf.class, escrows::page);
         query(EscrowsOfAccount.class, escrows::pageOfAccount);
-        query(ReceiptsOf.class, (query, step) -> contracts.page(query, () -> step.answer(query), step));
-        query(HeldByKey.class, contracts::heldByKey);
+        // This workload replaces no key.
+        query(
+                HeldByKey.class,
+                (query, step) -> coins.holdings(new HoldingsOf(query.key().asId(), query.asset()), step));
     }
 
     private <Q extends Query<R>, R> void query(Class<Q> type, BiFunction<Q, LedgerStep, R> rule) {
@@ -178,9 +177,7 @@ final class LedgerModel {
                 || (answer instanceof List<?> entries && entries.size() == LedgerQueries.PAGE_PAYMENTS)
                 || (answer instanceof PaymentPage payments && payments.next().isPresent())
                 || (answer instanceof HopPage hops && hops.next().isPresent())
-                || (answer instanceof EscrowPage held && held.next().isPresent())
-                || (answer instanceof ReceiptPage receipts && receipts.hasMore())
-                || (answer instanceof KeyHoldings holdings && isFullPage(holdings.receipts()));
+                || (answer instanceof EscrowPage held && held.next().isPresent());
     }
 
     private <Q extends Request<R>, R> void rule(Class<Q> type, BiFunction<Q, LedgerStep, R> rule) {
@@ -292,7 +289,6 @@ final class LedgerModel {
             events.forEach(event -> follow(event.getKey(), event.getValue()));
             if (hasAdvanced) {
                 note(() -> "a clock reading");
-                contracts.receipts.values().removeIf(receipt -> receipt.goods().expiryMicros() <= timeMicros);
             } else if (operation.service() == NamedRequest.TAG
                     && !reply.is(CoreStatus.DEADLINE_EXCEEDED)
                     && !reply.is(CoreStatus.CLIENT_NOT_PERMITTED)) {

@@ -8,11 +8,9 @@ import java.util.function.Function;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.GoodsReceipt;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
@@ -23,7 +21,6 @@ import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.Side;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
@@ -41,8 +38,6 @@ record LedgerQueryGenerator(LedgerModel model, RandomStream random) {
                 .toList();
         long payment = anyOf(payments, number -> number).orElseGet(this::anyNumber);
         CoinId coin = anyOf(model.coins.free(account), Coin::id).orElseGet(this::anyCoin);
-        Digest receipt =
-                cursor(model.contracts.receiptsOf(account), GoodsReceipt::id).orElse(Digest.ZERO);
         Optional<EscrowId> escrow = cursor(model.escrows.everOpened, id -> id);
         return List.of(
                 new TotalSupply(),
@@ -62,8 +57,7 @@ record LedgerQueryGenerator(LedgerModel model, RandomStream random) {
                         random.below(3) == 0 ? Ledger.TAG : Cashier.TAG,
                         escrow.map(EscrowId::number).orElse(0L)),
                 new EscrowsOfAccount(account, random.pick(Side.class), escrow),
-                new ReceiptsOf(account, receipt),
-                new HeldByKey(ClientKey.of(account), receipt));
+                new HeldByKey(ClientKey.of(account)));
     }
 
     BalanceAt balanceAt(ClientId account) {

@@ -4,10 +4,8 @@ import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -20,10 +18,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.Goods;
 import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.JointTransaction.CoinPayment;
-import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Commit;
@@ -63,8 +59,7 @@ final class LedgerRequestGenerator {
     private enum Burst {
         NONE,
         HOLDS,
-        PAYMENTS,
-        RECEIPTS
+        PAYMENTS
     }
 
     LedgerRequestGenerator(Setting setting, LedgerSetup setup, LedgerModel model) {
@@ -297,31 +292,12 @@ final class LedgerRequestGenerator {
         List<CoinPayment> payments = oneIn(2) && used.add(coin.id())
                 ? List.of(new CoinPayment(coin.to(anyKey()), coin.value() + (oneIn(10) ? 1 : 0)))
                 : List.of();
-        List<Delivery> deliveries = new ArrayList<>();
-        if (oneIn(2)) {
-            deliveries.add(new Delivery(new Goods(key, "tea", 1, deadline), anyClient(), Optional.empty(), 0));
-        }
-        model.contracts.receiptsOf(key).stream()
-                .limit(1)
-                .forEach(receipt -> deliveries.add(
-                        new Delivery(receipt.goods(), anyClient(), Optional.of(receipt.id()), receipt.hop())));
-        return new Part(key, "trade " + transactions.size(), deadline, payments, deliveries);
+        return new Part(key, "trade " + transactions.size(), deadline, payments);
     }
 
     /** The last client gets all entries, so that its own lists need a second page. */
     private Request<?> partOfBurst(ClientId me) {
         ClientId victim = setting.clients().get(setting.clients().size() - 1);
-        if (burst == Burst.RECEIPTS) {
-            long deadline = setting.passedMicros().getAsLong() + 20 * setup.tickMicros();
-            Delivery tea = new Delivery(new Goods(me, "tea", 1, deadline), victim, Optional.empty(), 0);
-            Part part = new Part(
-                    me,
-                    "burst " + burstLeft,
-                    deadline,
-                    List.of(),
-                    Collections.nCopies(JointTransaction.RECEIPTS_MAX, tea));
-            return new Commit(JointTransaction.of(setup.group(), List.of(part)).signUnchecked(signer(me)));
-        }
         Request<?> request = burst == Burst.HOLDS ? new Money.Hold(victim, random.below(2)) : new Money.Pay(victim, 1);
         return new Cashier.PassOnOften(NamedRequest.payloadOf(request), BURST_CALLS);
     }

@@ -41,7 +41,8 @@ record LedgerSetup(Digest group, LedgerConfiguration configuration, long storage
                         random.pick(List.of(10_000L, 1L << 60)),
                         tick.multipliedBy(30),
                         retention(tickMicros, random),
-                        new ProofOfWork(random.below(8) == 0 ? 1 : 0)),
+                        new ProofOfWork(random.below(8) == 0 ? 1 : 0),
+                        List.of()),
                 random.below(2) == 0 ? AMPLE_BYTES : random.pick(List.of(1L, 2L)) * smallBytes,
                 tickMicros);
     }

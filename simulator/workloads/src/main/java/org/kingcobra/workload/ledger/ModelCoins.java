@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
@@ -69,7 +70,7 @@ final class ModelCoins {
     }
 
     CoinState state(CoinId id) {
-        return living.getOrDefault(id, new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED));
+        return living.getOrDefault(id, new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED, Optional.empty()));
     }
 
     List<Coin> holdings(HoldingsOf query, LedgerStep step) {
@@ -137,7 +138,10 @@ final class ModelCoins {
     }
 
     void promise(Coin coin, ClientId receiver) {
-        promised.put(coin.id(), new CoinState(Optional.of(receiver), coin.hop(), coin.value(), CoinCondition.FREE));
+        promised.put(
+                coin.id(),
+                new CoinState(
+                        Optional.of(receiver), coin.hop(), coin.value(), CoinCondition.FREE, Optional.of(Asset.FIRST)));
     }
 
     void follow(LedgerView ledger) {

@@ -5,23 +5,16 @@ import static org.kingcobra.workload.ledger.LedgerStep.expect;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.DoubleSpend;
-import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.GoodsReceipt;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.JointTransaction.CoinPayment;
-import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
@@ -29,22 +22,14 @@ import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
-import org.kingcobra.mac.LedgerQueries.HeldByKey;
-import org.kingcobra.mac.LedgerQueries.KeyHoldings;
-import org.kingcobra.mac.LedgerQueries.ReceiptPage;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Payment.Kind;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 
-/** The rules of signed documents: payment slips, joint transactions and their goods receipts. */
+/** The rules of signed documents: payment slips and joint transactions. */
 final class ModelContracts {
-    private static final int PAGE_RECEIPTS = 256;
-
-    final Map<Digest, GoodsReceipt> receipts = new TreeMap<>();
-
     private final LedgerSetup setup;
     private final LedgerModel model;
     private final Set<Digest> committed = new TreeSet<>();
@@ -81,16 +66,11 @@ final class ModelContracts {
             model.notices.add(Cashier.Overheard.of(new DoubleSpendAttempted(evidence)));
             return new Redeemed.DoubleSpent(evidence);
         }
-        Optional<EscrowId> reservation = model.escrows.reservationOf(spend.coin());
-        if (reservation.isPresent()) {
-            model.coins.requireHeld(slip.signer().asId(), spend.coin(), step);
-        } else {
-            step.takesStorage(setup);
-            model.coins.requireFree(slip.signer().asId(), List.of(spend.coin()), step);
-        }
+        step.takesStorage(setup);
+        model.coins.requireFree(slip.signer().asId(), List.of(spend.coin()), step);
         model.coins.requireCurrent(spend, step);
         step.accept();
-        reservation.ifPresent(model.escrows::close);
+
         return new Redeemed.Paid(model.coins
                 .transfer(Kind.SENT, slip.signer().asId(), List.of(spend), step)
                 .get(0));
@@ -106,9 +86,7 @@ final class ModelContracts {
     Done commit(Commit commit, LedgerStep step) {
         JointTransaction terms = decode(commit.transaction(), step);
         step.require(
-                terms.parts().stream()
-                        .anyMatch(part ->
-                                !part.payments().isEmpty() || !part.deliveries().isEmpty()),
+                terms.parts().stream().anyMatch(part -> !part.payments().isEmpty()),
                 LedgerStatus.COIN_COUNT_OUT_OF_RANGE);
         step.require(!committed.contains(terms.id()), LedgerStatus.ALREADY_COMMITTED);
         step.require(terms.missingSigners().isEmpty(), LedgerStatus.SIGNATURE_MISSING);
@@ -117,22 +95,9 @@ final class ModelContracts {
         step.takesStorage(setup);
         step.accept();
         committed.add(terms.id());
-        int issued = 0;
+
         for (Part part : terms.parts()) {
             model.coins.transfer(Kind.SENT, part.signer(), Lists.transform(part.payments(), CoinPayment::spend), step);
-            for (Delivery delivery : part.deliveries()) {
-                boolean isNew = delivery.receipt().isEmpty();
-                Digest id = isNew
-                        ? Digest.hasher().add(terms.id()).add(issued++).digest()
-                        : delivery.receipt().orElseThrow();
-                receipts.remove(id);
-                if (isNew || !delivery.receiver().equals(delivery.goods().issuer())) {
-                    receipts.put(
-                            id,
-                            new GoodsReceipt(
-                                    id, delivery.goods(), delivery.receiver(), isNew ? 0 : delivery.hop() + 1));
-                }
-            }
         }
         model.notices.add(new Cashier.Overheard(terms.id().bytes()));
         return Done.DONE;
@@ -150,14 +115,6 @@ final class ModelContracts {
             step.require(value == payment.denomination(), LedgerStatus.NOT_AS_DESCRIBED);
             model.coins.requireCurrent(payment.spend(), step);
         }
-        for (Delivery delivery : part.deliveries()) {
-            requireNear(delivery.goods().expiryMicros(), step);
-            delivery.receipt()
-                    .ifPresent(id -> step.require(
-                            new GoodsReceipt(id, delivery.goods(), part.signer(), delivery.hop())
-                                    .equals(receipts.get(id)),
-                            receipts.containsKey(id) ? LedgerStatus.NOT_AS_DESCRIBED : LedgerStatus.RECEIPT_UNKNOWN));
-        }
     }
 
     /** No run lasts the 30 days after which the ledger forgets an outcome. */
@@ -168,44 +125,7 @@ final class ModelContracts {
         }
         boolean isLost = terms.parts().stream()
                 .anyMatch(part -> step.nowMicros >= part.deadlineMicros()
-                        || part.payments().stream().map(CoinPayment::spend).anyMatch(model.coins::hasMovedOn)
-                        || part.deliveries().stream()
-                                .anyMatch(delivery -> delivery.receipt()
-                                        .map(receipts::get)
-                                        .filter(now -> now.hop() > delivery.hop())
-                                        .isPresent()));
-        // In a backlog, the ledger may still know that an expired receipt had moved on.
-        return isLost || (step.ledger.hasBacklog() && step.answer(request) == Outcome.ABORTED)
-                ? Outcome.ABORTED
-                : Outcome.PENDING;
-    }
-
-    /** In a backlog, the ledger may still list receipts that have expired. */
-    ReceiptPage page(ReceiptsOf query, Supplier<ReceiptPage> actual, LedgerStep step) {
-        step.requireVisible(query.holder());
-        List<GoodsReceipt> later = receiptsOf(query.holder()).stream()
-                .filter(receipt -> receipt.id().compareTo(query.after()) > 0)
-                .toList();
-        return step.ledger.hasBacklog()
-                ? actual.get()
-                : new ReceiptPage(
-                        later.subList(0, Math.min(later.size(), PAGE_RECEIPTS)), later.size() > PAGE_RECEIPTS);
-    }
-
-    /** This workload replaces no key. */
-    KeyHoldings heldByKey(HeldByKey query, LedgerStep step) {
-        ClientId holder = query.key().asId();
-        return new KeyHoldings(
-                model.coins.free(holder),
-                page(
-                        new ReceiptsOf(holder, query.after()),
-                        () -> step.answer(query).receipts(),
-                        step));
-    }
-
-    List<GoodsReceipt> receiptsOf(ClientId holder) {
-        return receipts.values().stream()
-                .filter(receipt -> receipt.holder().equals(holder))
-                .toList();
+                        || part.payments().stream().map(CoinPayment::spend).anyMatch(model.coins::hasMovedOn));
+        return isLost ? Outcome.ABORTED : Outcome.PENDING;
     }
 }

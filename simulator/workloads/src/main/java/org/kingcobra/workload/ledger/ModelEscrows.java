@@ -14,7 +14,6 @@ import java.util.function.BiPredicate;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Coin;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
@@ -98,7 +97,8 @@ final class ModelEscrows {
         step.accept();
         close(id);
         if (id.issuer() == Ledger.TAG) {
-            notices.add(Cashier.Overheard.of(new EscrowReleased(id, escrow.payer, escrow.payee(), escrow.left)));
+            notices.add(Cashier.Overheard.of(
+                    new EscrowReleased(id, escrow.payer, escrow.payee(), escrow.left, escrow.terms.assetName())));
         }
         return accounts.pay(
                         Kind.PAID,
@@ -161,19 +161,8 @@ final class ModelEscrows {
     private Escrow requireOpen(EscrowId id, LedgerStep step) {
         Escrow escrow = step.requirePresent(open.get(id), LedgerStatus.ESCROW_UNKNOWN);
         step.require(id.issuer() == Ledger.TAG || step.isOfService, LedgerStatus.HELD_BY_A_SERVICE);
-        step.require(!isReservation(id), LedgerStatus.RESERVED_FOR_SLIPS);
+
         return escrow;
-    }
-
-    private boolean isReservation(EscrowId id) {
-        Escrow escrow = requireNonNull(open.get(id));
-        return id.issuer() == Ledger.TAG && escrow.payer.equals(escrow.payee());
-    }
-
-    Optional<EscrowId> reservationOf(CoinId coin) {
-        return Maps.filterValues(lockedCoins, locked -> locked.id().equals(coin)).keySet().stream()
-                .filter(this::isReservation)
-                .findFirst();
     }
 
     void close(EscrowId id) {
@@ -221,7 +210,8 @@ final class ModelEscrows {
                 showsReference ? Optional.of(escrow.terms.reference()) : Optional.empty(),
                 id.issuer() == Ledger.TAG
                         ? Optional.of(Instant.EPOCH.plus(escrow.deadlineMicros, ChronoUnit.MICROS))
-                        : Optional.empty());
+                        : Optional.empty(),
+                escrow.terms.assetName());
     }
 
     /**
