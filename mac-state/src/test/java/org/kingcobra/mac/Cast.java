@@ -41,6 +41,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Transfer;
@@ -50,6 +51,8 @@ import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
+import org.kingcobra.mac.exchange.Stock;
 import org.kingcobra.mac.exchange.StockExchange;
 
 /** A ledger with a mint, three clients, and a shop service that calls the ledger and listens to it. */
@@ -151,6 +154,13 @@ final class Cast {
 
     void fund(Identity receiver, long amount) {
         done(MINT, new MintAmount(amount, receiver.id()));
+    }
+
+    /** Defines an asset that the mint issues, gives all its shares to a holder, and lists it. */
+    void list(String symbol, ClientId holder, long shares) {
+        call(MINT, new DefineAsset(symbol, MINT.id()));
+        call(MINT, new MintAmount(shares, holder).in(symbol));
+        call(MINT, new ListStock(new Stock(symbol, 1, 1)));
     }
 
     /** Gives a client its second key. */

@@ -38,13 +38,10 @@ import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money.Pay;
-import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
 import org.kingcobra.mac.exchange.ExchangeRequests.OrdersOf;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
-import org.kingcobra.mac.exchange.ExchangeRequests.SharesOf;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.Validity;
-import org.kingcobra.mac.exchange.Stock;
 
 /** Carol and Dan are clients of the party Alice, and Eve of the party Bob. The mint is a third party, and reads the accounts of its asset. */
 class PrivacyTest {
@@ -60,7 +57,6 @@ class PrivacyTest {
         new GroupAuthority(cast.harness.client(BOB)).permit(EVE);
         cast.fund(ALICE, 987);
         cast.done(ALICE, new Pay(CAROL.id(), 987));
-        cast.done(MINT, new ListStock(new Stock("A", CAROL.id(), 100, 1, 1)));
     }
 
     @Test
@@ -75,8 +71,7 @@ class PrivacyTest {
                 new HoldingsOf(CAROL.id()),
                 new HoldersOf(List.of(coin)),
                 new TrailOf(coin, 0),
-                new TrailOf(coin, 2),
-                new SharesOf("A", CAROL.id()))) {
+                new TrailOf(coin, 2))) {
             cast.call(CAROL, query);
             cast.call(ALICE, query);
             cast.viaShop(EVE, query);
@@ -97,6 +92,7 @@ class PrivacyTest {
         cast.done(
                 CAROL,
                 new Retire(List.of(cast.ledger().holdings(CAROL.id()).get(0).id())));
+        cast.list("A", CAROL.id(), 100);
         cast.done(CAROL, new PlaceOrder("A", Side.SELL, 1, 1, Validity.GOOD_TILL_CANCELLED));
         for (Query<?> query : List.<Query<?>>of(
                 new RecentPayments(Optional.empty(), 0),

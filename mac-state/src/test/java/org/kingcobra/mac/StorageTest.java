@@ -46,11 +46,9 @@ import org.kingcobra.mac.Money.Pay;
 import org.kingcobra.mac.Money.Refund;
 import org.kingcobra.mac.Money.Release;
 import org.kingcobra.mac.Money.ReleasePart;
-import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.Validity;
-import org.kingcobra.mac.exchange.Stock;
 
 /** Bob's party attacks a group with little storage. */
 class StorageTest {
@@ -170,9 +168,17 @@ class StorageTest {
     @Test
     void aSellerCannotMakeEndlessPaymentsOutOfABid() {
         cast.harness.advance(HOUR);
-        cast.call(MINT, new ListStock(new Stock("A", BOB.id(), 1_000, 1, 1)));
+        cast.list("A", BOB.id(), 1_000);
         cast.call(ALICE, new PlaceOrder("A", Side.BUY, 1, 1_000, Validity.GOOD_TILL_CANCELLED));
         assertTrue(fillQuota(i -> new PlaceOrder("A", Side.SELL, 1, 1, Validity.GOOD_TILL_CANCELLED)) > 0);
+    }
+
+    @Test
+    void aBuyerCannotMakeEndlessPaymentsOutOfAnAsk() {
+        cast.harness.advance(HOUR);
+        cast.list("A", ALICE.id(), 1_000);
+        cast.call(ALICE, new PlaceOrder("A", Side.SELL, 1, 1_000, Validity.GOOD_TILL_CANCELLED));
+        assertTrue(fillQuota(i -> new PlaceOrder("A", Side.BUY, 1, 1, Validity.GOOD_TILL_CANCELLED)) > 0);
     }
 
     @Test

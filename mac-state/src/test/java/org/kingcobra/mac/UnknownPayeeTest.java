@@ -28,8 +28,6 @@ import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.Money.Pay;
-import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
-import org.kingcobra.mac.exchange.Stock;
 
 class UnknownPayeeTest {
     private final Cast cast = Cast.ofParties(CONFIGURATION);
@@ -55,7 +53,6 @@ class UnknownPayeeTest {
         Digest group = cast.harness.client(ALICE).groupId();
         assertNoJointTransactionReaches(payee, coin);
         cast.refused(LedgerStatus.PAYEE_UNKNOWN, MINT, new MintAmount(1, payee));
-        cast.refused(LedgerStatus.PAYEE_UNKNOWN, MINT, new ListStock(new Stock("A", payee, 1, 1, 1)));
         for (Request<?> request : List.<Request<?>>of(
                 new Pay(payee, 1),
                 transfer(coin.to(payee)),

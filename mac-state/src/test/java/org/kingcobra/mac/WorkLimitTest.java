@@ -32,15 +32,14 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Transfer;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.Money.Hold;
 import org.kingcobra.mac.Money.Pay;
 import org.kingcobra.mac.Money.Release;
 import org.kingcobra.mac.Money.ReleasePart;
-import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.Validity;
-import org.kingcobra.mac.exchange.Stock;
 import org.kingcobra.mac.exchange.StockExchange;
 
 /**
@@ -53,8 +52,13 @@ class WorkLimitTest {
     private final Cast cast = Cast.ofPartiesServingAll(CONFIGURATION.withRetention(HOUR));
 
     private void fillPurse(ClientId key) {
-        int lacking = Ledger.COINS_MAX - cast.ledger().holdings(key).size();
-        cast.call(MINT, new Mint(100, lacking, key));
+        fillPurse(key, Asset.FIRST);
+    }
+
+    private void fillPurse(ClientId key, String asset) {
+        int lacking = Ledger.COINS_MAX
+                - cast.call(MINT, new HoldingsOf(key).in(asset)).size();
+        cast.call(MINT, new Mint(100, lacking, key).in(asset));
     }
 
     private void moveBuffersIntoBlocks() {
@@ -128,18 +132,14 @@ class WorkLimitTest {
         int makers = StockExchange.MATCHES_MAX;
         cast.harness.advance(HOUR);
         fillPurse(ALICE.id());
-        cast.call(MINT, new ListStock(new Stock("KC", ALICE.id(), makers, 1, 1)));
-        if (side == Side.BUY) {
-            cast.call(ALICE, order(Side.SELL, makers));
-        }
+        cast.list("KC", ALICE.id(), 1);
+        fillPurse(ALICE.id(), "KC");
         for (int i = 0; i < makers; i++) {
             Identity maker = ServiceHarness.identity("maker " + i);
             new GroupAuthority(cast.harness.client(BOB)).permit(maker);
-            cast.call(MINT, new MintAmount(7, maker.id()));
-            cast.call(maker, order(Side.BUY, 1));
-            if (side == Side.BUY) {
-                cast.call(maker, order(Side.SELL, 1));
-            }
+            cast.call(MINT, new MintAmount(7, maker.id()).in(side == Side.BUY ? "KC" : Asset.FIRST));
+            cast.call(maker, order(side.opposite(), 1));
+            fillPurse(maker.id(), "KC");
             fillPurse(maker.id());
         }
         assertCostsAtMost(

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.kingcobra.bft.model.Rational;
+import org.kingcobra.mac.Asset;
 
 /**
  * An exact stock index: market capitalisation over a divisor. Only prices move the level; every other change adjusts
@@ -15,26 +16,30 @@ import org.kingcobra.bft.model.Rational;
  * @param constituents by symbol
  */
 public record CapitalisationIndex(Map<String, Constituent> constituents, Rational divisor) {
-    /** The outstanding shares of a stock, and the price of one. */
-    public record Constituent(Rational shares, Rational price) {
+    /** The outstanding shares of a stock, and the price of one in an asset. */
+    public record Constituent(Rational shares, Rational price, String currency) {
         public Constituent {
             checkPositive("number of shares", shares);
             checkPositive("price", price);
         }
 
         public static Constituent of(long shares, long price) {
-            return new Constituent(Rational.of(shares), Rational.of(price));
+            return new Constituent(Rational.of(shares), Rational.of(price), Asset.FIRST);
         }
     }
 
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if there is no constituent, or the divisor is not positive
+     * @throws IllegalArgumentException if there is no constituent, their currencies differ, or the divisor is not positive
      */
     public CapitalisationIndex {
         constituents = ImmutableSortedMap.copyOf(constituents);
-        checkArgument(!constituents.isEmpty(), "expected at least one constituent, got none");
+        long currencies = constituents.values().stream()
+                .map(Constituent::currency)
+                .distinct()
+                .count();
+        checkArgument(currencies == 1, "expected constituents in one currency, got %s currencies", currencies);
         checkPositive("divisor", divisor);
     }
 
@@ -52,8 +57,9 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
 
     /** The index after a trade at this price. */
     public CapitalisationIndex withPrice(String symbol, long price) {
+        Constituent old = get(symbol);
         return new CapitalisationIndex(
-                replace(symbol, new Constituent(get(symbol).shares(), Rational.of(price))), divisor);
+                replace(symbol, new Constituent(old.shares(), Rational.of(price), old.currency())), divisor);
     }
 
     /** The index after a split of each share into {@code ratio} shares. */
@@ -61,7 +67,7 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
         checkPositive("ratio", ratio);
         Constituent old = get(symbol);
         return with(
-                symbol, new Constituent(old.shares().times(ratio), old.price().dividedBy(ratio)));
+                symbol, new Constituent(old.shares().times(ratio), old.price().dividedBy(ratio), old.currency()));
     }
 
     /** Adds a constituent, or restates one after a share issue or a special dividend. */

@@ -6,7 +6,6 @@ import java.util.List;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.Validity;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
@@ -15,12 +14,12 @@ import org.kingcobra.mac.exchange.OrderBook.Placement;
 public final class ExchangeRequests {
     private ExchangeRequests() {}
 
-    /** Lists a stock, and gives all its shares to its issuer. Only the authority may. */
+    /** Lists an existing asset as a stock. Only the authority may. */
     public record ListStock(Stock stock) implements Command<Done> {}
 
     /**
      * Places an order. If it trades, its answer is also published
-     * about its symbol, without the owners. A bid pays out of the client's balance, with change.
+     * about its symbol, without the owners. It pays or delivers out of the client's balance, with change.
      */
     public record PlaceOrder(String symbol, Side side, long price, long quantity, Validity validity)
             implements Command<Placement> {
@@ -43,9 +42,6 @@ public final class ExchangeRequests {
 
     /** Asks for a stock with its last price. */
     public record StockOf(String symbol) implements Query<Stock> {}
-
-    /** Asks for an owner's shares outside open orders. Only the owner and its party may. */
-    public record SharesOf(String symbol, ClientId owner) implements Query<Long> {}
 
     /** Asks for up to {@link StockExchange#PAGE_ORDERS} resting orders, best first, after the first {@code skip}. */
     public record OrdersOf(String symbol, Side side, int skip) implements Query<List<LimitOrder>> {

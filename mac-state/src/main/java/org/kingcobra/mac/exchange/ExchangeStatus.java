@@ -1,12 +1,12 @@
 package org.kingcobra.mac.exchange;
 
-/** Why the exchange refuses a command. Coins that cannot move are refused with the ledger's status. */
+/** Why the exchange refuses a command. Assets that cannot move are refused with the ledger's status. */
 public enum ExchangeStatus {
     /** The client is under a sentence of the court. */
     SUSPENDED,
     /** Ask the authority to list the stock. */
     ONLY_THE_AUTHORITY_LISTS,
-    /** Choose another symbol. */
+    /** An asset has only one listing. */
     STOCK_ALREADY_LISTED,
     /** The exchange has {@link StockExchange#STOCKS_MAX} stocks. */
     TOO_MANY_STOCKS,
@@ -14,14 +14,12 @@ public enum ExchangeStatus {
     STOCK_UNKNOWN,
     /** The group has not agreed on a time. Try again. */
     EXCHANGE_HAS_NO_TIME_YET,
-    /** The seller has fewer shares outside open orders. */
-    TOO_FEW_SHARES,
     /** Cancel an order first, or use immediate-or-cancel. */
     TOO_MANY_OPEN_ORDERS,
     /** The book is full, and this sender cannot displace any resting order. Immediate-or-cancel still works. */
     BOOK_IS_FULL,
     /** The sender has no open order with this id. */
     ORDER_UNKNOWN,
-    /** The order is worth more than all money that may exist. */
+    /** The order is worth more than all of its currency that may exist. */
     ORDER_EXCEEDS_SUPPLY
 }

@@ -65,7 +65,7 @@ public final class OrderBook {
     /** Declare this before the service's other maps, from which {@code govern free} could otherwise remove nothing. */
     OrderBook(Definition service) {
         resting = service.map("book", Priority.class, LimitOrder.class);
-        // Shares or coins back each order, so a former party's orders stay until they expire.
+        // An escrow backs each order, so a former party's orders stay until they expire.
         service.sweepOnly(resting, (order, cancelTimer) -> {});
     }
 

@@ -2,43 +2,40 @@ package org.kingcobra.mac.exchange;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.util.regex.Pattern;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Rational;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.exchange.CapitalisationIndex.Constituent;
 
 /**
- * A listed stock. Its numbers are positive.
+ * A listed {@link Asset}. A share is that asset's smallest unit.
  *
- * @param symbol 1 to 16 capital letters or digits
- * @param issuer gets all shares at the listing
- * @param tick the unit of its prices, in the ledger's unit of value
+ * @param symbol the asset's name
+ * @param tick the unit of its prices, in the currency's smallest unit
  * @param price in ticks: that of the last trade, or else of the listing
+ * @param currency the asset in which it is priced
  */
-public record Stock(String symbol, ClientId issuer, long shares, long tick, long price) {
-    private static final Pattern SYMBOL = Pattern.compile("[A-Z0-9]{1,16}");
-
+public record Stock(String symbol, long tick, long price, String currency) {
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if the symbol is malformed, or a number is not positive
+     * @throws IllegalArgumentException if a number is not positive, or the asset is priced in itself
      */
     public Stock {
-        checkArgument(SYMBOL.matcher(symbol).matches(), "expected a symbol of 1 to 16 capital letters or digits");
-        checkArgument(
-                shares > 0 && tick > 0 && price > 0,
-                "expected positive shares, tick and price, got %s, %s and %s",
-                shares,
-                tick,
-                price);
+        checkArgument(tick > 0 && price > 0, "expected a positive tick and price, got %s and %s", tick, price);
+        checkArgument(!symbol.equals(currency), "expected a currency other than the listed asset");
     }
 
-    /** This stock for an index, priced in the ledger's unit of value. */
-    public Constituent constituent() {
-        return new Constituent(Rational.of(shares), Rational.of(price).times(Rational.of(tick)));
+    /** A stock that is priced in the ledger's first asset. */
+    public Stock(String symbol, long tick, long price) {
+        this(symbol, tick, price, Asset.FIRST);
+    }
+
+    /** This stock for an index. The asset's {@link org.kingcobra.mac.Supply} has the number of its shares. */
+    public Constituent constituent(long shares) {
+        return new Constituent(Rational.of(shares), Rational.of(price).times(Rational.of(tick)), currency);
     }
 
     Stock withPrice(long ticks) {
-        return new Stock(symbol, issuer, shares, tick, ticks);
+        return new Stock(symbol, tick, ticks, currency);
     }
 }

@@ -2,7 +2,7 @@
  * A replicated stock exchange, in which consensus determines the time priority of orders.
  *
  * <p>Start with {@link StockExchange}. It matches orders in an {@link OrderBook} with price-time priority, and settles
- * shares against the ledger's coins atomically. Clients send the {@link ExchangeRequests}, and
+ * two assets of the ledger against each other atomically. Clients send the {@link ExchangeRequests}, and
  * {@link CapitalisationIndex} computes a stock index.
  *
  * <p>The exchange requires a {@link org.kingcobra.mac.Ledger} in the same group. See

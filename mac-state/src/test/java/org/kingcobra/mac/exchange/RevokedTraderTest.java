@@ -38,7 +38,7 @@ class RevokedTraderTest {
         Client eve = group.client("eve");
         new GroupAuthority(delta).permit(ServiceHarness.identity("eve"));
         List.of(delta, eve).forEach(trader -> acme.call(new LedgerCommands.Mint(10, 1, trader.id())));
-        acme.call(new ListStock(new Stock("A", owner, 100, 1, 1)));
+        list(acme);
         acme.call(order(Side.SELL, 2, 50));
         eve.call(order(Side.BUY, 2, 1));
         eve.call(order(Side.SELL, 1, 1));
@@ -61,7 +61,7 @@ class RevokedTraderTest {
         Client acme = group.client("acme");
         Client delta = group.client("delta");
         acme.call(new LedgerCommands.Mint(10, 1, delta.id()));
-        acme.call(new ListStock(new Stock("A", owner, 100, 1, 1)));
+        list(acme);
         delta.call(order(Side.BUY, 2, 5));
         decide(group, authority -> authority.expel("delta", OptionalInt.empty(), /* mayLowerF= */ false));
 
@@ -71,6 +71,12 @@ class RevokedTraderTest {
         assertEquals(1, acme.call(new OrdersOf("A", Side.BUY, 0)).size());
         group.advance(Duration.ofDays(7));
         assertEquals(0, group.service(LedgerService.class).supply().escrowed());
+    }
+
+    private static void list(Client issuer) {
+        issuer.call(new LedgerCommands.DefineAsset("A", issuer.id()));
+        issuer.call(new LedgerCommands.MintAmount(100, issuer.id()).in("A"));
+        issuer.call(new ListStock(new Stock("A", 1, 1)));
     }
 
     private static void decide(ServiceHarness group, Consumer<GroupAuthority> change) {

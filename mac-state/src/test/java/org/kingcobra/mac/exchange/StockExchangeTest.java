@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
@@ -39,12 +41,16 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
@@ -53,7 +59,6 @@ import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
 import org.kingcobra.mac.exchange.ExchangeRequests.OrdersOf;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
-import org.kingcobra.mac.exchange.ExchangeRequests.SharesOf;
 import org.kingcobra.mac.exchange.ExchangeRequests.StockOf;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
@@ -62,7 +67,7 @@ class StockExchangeTest {
     private static final Identity ISSUER = ServiceHarness.identity("issuer");
     private static final Identity ANN = ServiceHarness.identity("ann");
     private static final Identity BOB = ServiceHarness.identity("bob");
-    private static final Stock STOCK = new Stock("KC", ISSUER.id(), 1_000, 5, 2);
+    private static final Stock STOCK = new Stock("KC", 5, 2);
     private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.defaults(ISSUER.id(), 1_000_000));
     private static final long START_MICROS = 1_000_000;
 
@@ -72,7 +77,17 @@ class StockExchangeTest {
         replica = ServiceHarness.with(
                 LEDGER, StockExchange.mount(ISSUER.id(), new LeasedMap.Terms(places, placesPerOwner, 1_000, 1_000)));
         replica.advanceTo(START_MICROS);
+        issue(as(ISSUER), "KC", 1_000);
         done(as(ISSUER).submit(new ListStock(STOCK)));
+    }
+
+    private static void issue(Client issuer, String asset, long shares) {
+        issuer.call(new DefineAsset(asset, issuer.id(), Optional.empty(), Optional.of(10_000L)));
+        issuer.call(new MintAmount(shares, issuer.id()).in(asset));
+    }
+
+    private long balance(Identity holder, String asset) {
+        return ledger().balance(holder.id(), asset).value();
     }
 
     private Client as(Identity sender) {
@@ -172,7 +187,7 @@ class StockExchangeTest {
             int quantity = 1 + random.nextInt(5);
             Answer<Placement> answer =
                     (random.nextBoolean() ? buy(sender, price, quantity) : sell(sender, price, quantity)).join();
-            if (answer.is(ExchangeStatus.TOO_FEW_SHARES)) {
+            if (answer.is(LedgerStatus.INSUFFICIENT_FUNDS)) {
                 continue;
             }
             LimitOrder order = answer.orThrow().order();
@@ -185,6 +200,12 @@ class StockExchangeTest {
                     money.merge(party.owner(), -5 * bought * fill.price(), Long::sum);
                 }
             }
+            assertEquals(
+                    model.stream()
+                            .filter(ask -> !ask.buys())
+                            .mapToLong(LimitOrder::quantity)
+                            .sum(),
+                    ledger().supply("KC").escrowed());
             assertEquals(
                     model.stream()
                             .filter(LimitOrder::buys)
@@ -201,7 +222,7 @@ class StockExchangeTest {
                 done(as(ANN).submit(new OrdersOf("KC", Side.SELL, 0))));
         IntStream.range(0, 5).forEach(advance -> replica.advanceTo(START_MICROS + 1_000 + advance));
         for (Identity sender : traders) {
-            assertEquals(shares.get(sender.id()), done(as(sender).submit(new SharesOf("KC", sender.id()))));
+            assertEquals(shares.get(sender.id()), balance(sender, "KC"));
             assertEquals(money.get(sender.id()), ledger().balance(sender.id()));
         }
     }
@@ -210,15 +231,23 @@ class StockExchangeTest {
     void onlyValidListingsOfTheAuthorityCount() {
         refused(ExchangeStatus.ONLY_THE_AUTHORITY_LISTS, as(ANN).submit(new ListStock(STOCK)));
         refused(ExchangeStatus.STOCK_UNKNOWN, sell(ISSUER, 1, 1));
+        refused(LedgerStatus.ASSET_UNKNOWN, as(ISSUER).submit(new ListStock(STOCK)));
+        issue(as(ISSUER), "KC", 1);
+        refused(LedgerStatus.ASSET_UNKNOWN, as(ISSUER).submit(new ListStock(new Stock("KC", 1, 1, "EUR"))));
+        assertThrows(IllegalArgumentException.class, () -> new Stock("KC", 1, 1, "KC"));
 
         done(as(ISSUER).submit(new ListStock(STOCK)));
         refused(ExchangeStatus.STOCK_ALREADY_LISTED, as(ISSUER).submit(new ListStock(STOCK)));
         refused(ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET, sell(ISSUER, 1, 1));
         List<ByteString> listings = IntStream.range(1, StockExchange.STOCKS_MAX)
-                .mapToObj(i -> NamedRequest.payloadOf(new ListStock(new Stock("S" + i, ANN.id(), 1, 1, 1))))
+                .mapToObj(i -> NamedRequest.payloadOf(new ListStock(new Stock("S" + i, 1, 1))))
                 .toList();
+        List<ByteString> assets = IntStream.range(1, StockExchange.STOCKS_MAX)
+                .mapToObj(i -> NamedRequest.payloadOf(new DefineAsset("S" + i, ISSUER.id())))
+                .toList();
+        replica.executeTogether(ISSUER, NamedRequest.TAG, assets).forEach(Reply::orThrow);
         replica.executeTogether(ISSUER, NamedRequest.TAG, listings).forEach(Reply::orThrow);
-        refused(ExchangeStatus.TOO_MANY_STOCKS, as(ISSUER).submit(new ListStock(new Stock("X", ANN.id(), 1, 1, 1))));
+        refused(ExchangeStatus.TOO_MANY_STOCKS, as(ISSUER).submit(new ListStock(new Stock(Asset.FIRST, 1, 1, "KC"))));
     }
 
     @Test
@@ -233,7 +262,7 @@ class StockExchangeTest {
         refused(
                 LedgerStatus.INSUFFICIENT_FUNDS,
                 as(ANN).submit(new PlaceOrder("KC", Side.BUY, 1, 2, IMMEDIATE_OR_CANCEL)));
-        refused(ExchangeStatus.TOO_FEW_SHARES, sell(ISSUER, 1, 999));
+        refused(LedgerStatus.INSUFFICIENT_FUNDS, sell(ISSUER, 1, 999));
         refused(
                 ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
                 as(ISSUER).submit(new PlaceOrder("KC", Side.SELL, Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED)));
@@ -272,6 +301,78 @@ class StockExchangeTest {
     }
 
     @Test
+    void aStockTradesInItsOwnCurrencyWithinThatCurrencysCap() {
+        open(9, 9);
+        issue(as(ISSUER), "GO", 10);
+        Stock certificates = new Stock("GO", 2, 1, "KC");
+        as(ISSUER).call(new ListStock(certificates));
+        as(ISSUER).call(new Money.Pay(ANN.id(), 100).in("KC"));
+        mint(ANN, 100);
+
+        as(ANN).call(new PlaceOrder("GO", Side.BUY, 3, 2, GOOD_TILL_CANCELLED));
+        as(ISSUER).call(new PlaceOrder("GO", Side.SELL, 3, 5, GOOD_TILL_CANCELLED));
+        as(ANN).call(new PlaceOrder("GO", Side.BUY, 4, 1, IMMEDIATE_OR_CANCEL));
+
+        assertEquals(
+                List.of(3L, 82L, 100L), List.of(balance(ANN, "GO"), balance(ANN, "KC"), balance(ANN, Asset.FIRST)));
+        assertEquals(List.of(5L, 918L), List.of(balance(ISSUER, "GO"), balance(ISSUER, "KC")));
+        refused(
+                ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
+                as(ISSUER).submit(new PlaceOrder("GO", Side.SELL, 5_001, 1, GOOD_TILL_CANCELLED)));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> CapitalisationIndex.startingAt(
+                        Rational.of(100), Map.of("KC", STOCK.constituent(1), "GO", certificates.constituent(1))));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFrozenTraderGivesNothingAwayAndBlocksNoOther(Side side) {
+        open(9, 9);
+        for (Identity trader : List.of(ISSUER, ANN, BOB)) {
+            mint(trader, 100);
+            as(ISSUER).call(new MintAmount(100, trader.id()).in("KC"));
+        }
+        List<String> reasons = new ArrayList<>();
+        as(ANN).on(Cancellation.class, cancelled -> reasons.add(cancelled.reason()));
+        String given = side == Side.BUY ? Asset.FIRST : "KC";
+        PlaceOrder order = new PlaceOrder("KC", side, 1, 1, GOOD_TILL_CANCELLED);
+        PlaceOrder opposite = new PlaceOrder("KC", side.opposite(), 1, 2, GOOD_TILL_CANCELLED);
+        as(ANN).call(order);
+        as(BOB).call(order);
+        as(ISSUER).call(new Money.Freeze(ANN.id(), true).in(given));
+
+        refused(LedgerStatus.ACCOUNT_FROZEN, as(ANN).submit(order));
+        assertEquals(
+                List.of(BOB.id()),
+                as(ISSUER).call(opposite).fills().stream()
+                        .map(LimitOrder::owner)
+                        .toList());
+        refused(LedgerStatus.ACCOUNT_FROZEN, as(ANN).submit(order));
+
+        assertEquals(List.of("ACCOUNT_FROZEN"), reasons);
+        assertEquals(100, balance(ANN, given));
+    }
+
+    @Test
+    void aHostileIssuerBlocksNoOtherAsset() {
+        open(2, 2);
+        as(ISSUER).call(new DefineAsset("BAD", BOB.id()));
+        as(ISSUER).call(new ListStock(new Stock("BAD", 1, 1)));
+        as(BOB).call(new MintAmount(Long.MAX_VALUE, BOB.id()).in("BAD"));
+        PlaceOrder ask = new PlaceOrder("BAD", Side.SELL, 1, 1, GOOD_TILL_CANCELLED);
+        as(BOB).call(ask);
+        as(BOB).call(ask);
+        for (ClientId account : List.of(BOB.id(), ANN.id(), ISSUER.id(), Money.account(StockExchange.TAG))) {
+            as(BOB).call(new Money.Freeze(account, true).in("BAD"));
+        }
+
+        assertTrue(done(buy(ANN, 1, 1)).rests());
+        assertEquals(1, done(sell(ISSUER, 1, 1)).fills().size());
+        assertEquals(1, ledger().supply("BAD").escrowed());
+    }
+
+    @Test
     void aFullBookYieldsOnlyToMoreStake() {
         open(2, 2);
         done(buy(ANN, 1, 2));
@@ -290,14 +391,14 @@ class StockExchangeTest {
         assertEquals(StockExchange.MATCHES_MAX, sweep.fills().size());
         assertFalse(sweep.rests());
         replica.advanceTo(START_MICROS + 1_000);
-        assertEquals(
-                STOCK.shares() - StockExchange.MATCHES_MAX, done(as(ISSUER).submit(new SharesOf("KC", ISSUER.id()))));
+        assertEquals(1_000 - StockExchange.MATCHES_MAX, balance(ISSUER, "KC"));
     }
 
     @Test
     void expiredOrdersNeverTradeWhileTheyWaitForTheirTimers() {
         open(4_096, 4_096);
-        done(as(ISSUER).submit(new ListStock(new Stock("MANY", ISSUER.id(), 4_096, 5, 1))));
+        issue(as(ISSUER), "MANY", 4_096);
+        done(as(ISSUER).submit(new ListStock(new Stock("MANY", 5, 1))));
         ByteString ask = NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELLED));
         for (int i = 0; i < 16; i++) {
             replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(256, ask))
@@ -322,6 +423,7 @@ class StockExchangeTest {
             CompletableFuture<Cancellation> cancelled = new CompletableFuture<>();
             seller.on(Placement.class, "KC", traded::complete);
             seller.on(Cancellation.class, cancelled::complete);
+            issue(issuer, "KC", 1_000);
             done(seller.submit(new ListStock(STOCK)));
             done(issuer.submit(new Mint(5, 1, ANN.id())));
             LimitOrder ask = done(seller.submit(new PlaceOrder("KC", Side.SELL, 1, 10, GOOD_TILL_CANCELLED)))
@@ -333,8 +435,12 @@ class StockExchangeTest {
             done(seller.submit(new CancelOrder(ask.id())));
             assertEquals(new Cancellation(ask.withQuantity(9).anonymous(), "cancelled"), cancelled.get());
             Stock now = done(seller.submit(new StockOf("KC")));
-            CapitalisationIndex index =
-                    CapitalisationIndex.startingAt(Rational.of(100), Map.of("KC", STOCK.constituent()));
+            CapitalisationIndex index = CapitalisationIndex.startingAt(
+                    Rational.of(100),
+                    Map.of(
+                            "KC",
+                            STOCK.constituent(
+                                    issuer.call(new TotalSupply().in("KC")).minted())));
             assertEquals(
                     Rational.of(50),
                     index.withPrice("KC", now.price() * now.tick()).level());

@@ -148,7 +148,9 @@ class YearsOfBusinessIT {
                         TYPE, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(HOUR_MICROS)));
         as("seller").call(new RegisterOffer(TYPE, "goods", 500, 60_000_000, Optional.empty()));
         as("spare").call(new RegisterOffer(TYPE, "goods", 501, 60_000_000, Optional.empty()));
-        as("root").call(new ExchangeRequests.ListStock(new Stock("KC", key("root"), 100_000_000, 5, 10)));
+        as("root").call(new LedgerCommands.DefineAsset("KC", key("root")));
+        as("root").call(new LedgerCommands.MintAmount(100_000_000, key("root")).in("KC"));
+        as("root").call(new ExchangeRequests.ListStock(new Stock("KC", 5, 10)));
         as("root")
                 .call(new FusionRequests.CreateChannel(
                         "hall",
