@@ -22,7 +22,8 @@ import scala.reflect.ClassTag;
  * collected on the driver. docs/how-to/analyse-money.md describes the arguments and the output.
  */
 public final class FlowJob {
-    private static final String EDGES = """
+    private static final String ASSET = "spark.kingcobra.asset";
+private static final String EDGES = """
             SELECT payer, payee, sum(amount) AS amount, sum(payments) AS payments
             FROM period WHERE payer <> payee GROUP BY payer, payee""";
     private static final String SUMS = """
@@ -71,7 +72,7 @@ public final class FlowJob {
                 .config("spark.sql.ansi.enabled", true) // a sum that overflows is an error
                 .getOrCreate();
         try {
-            spark.read().parquet(arguments[0]).createOrReplaceTempView("hops");
+            hopsOfOneAsset(spark, arguments[0]).createOrReplaceTempView("hops");
             spark.table("hops").where(col("time").geq(from)).createOrReplaceTempView("period");
             spark.sql(EDGES).write().parquet(output + "/edges");
             spark.read().parquet(output + "/edges").createOrReplaceTempView("edges");
@@ -96,7 +97,22 @@ public final class FlowJob {
         }
     }
 
-    /** GraphX labels a component with its least vertex. Parties are numbered in order, so that is its least party. */
+    /** Amounts of different assets have no sum. */
+private static Dataset<Row> hopsOfOneAsset(SparkSession spark, String path) {
+String asset = spark.conf().get(ASSET, "coin");
+Dataset<Row> all = spark.read().parquet(path);
+Dataset<Row> chosen = all.where(col("asset").equalTo(asset));
+if (!all.where(col("asset").notEqual(asset)).isEmpty()) {
+String advice = "choose an asset with --conf " + ASSET + "=NAME";
+if (chosen.isEmpty()) {
+throw new IllegalArgumentException("the hops have no payment of " + asset + ": " + advice);
+}
+System.err.println("analysing only " + asset + ", although the hops have other assets: " + advice);
+}
+return chosen;
+}
+
+/** GraphX labels a component with its least vertex. Parties are numbered in order, so that is its least party. */
     private static void findComponents(SparkSession spark) {
         JavaRDD<Row> ids = spark.sql("SELECT party FROM sums ORDER BY party")
                 .javaRDD()

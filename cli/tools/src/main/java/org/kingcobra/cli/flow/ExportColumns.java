@@ -16,7 +16,7 @@ import org.kingcobra.cli.table.TableRow;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.Payment;
 
-/** Reads back the columns that {@link ExportCommand} writes beside time, payer, payee and amount. */
+/** Reads back the columns that {@link ExportCommand} writes beside time, payer, payee, amount and asset. */
 final class ExportColumns {
     private static final List<String> COUNT = List.of("payments");
     private static final List<String> TRACE = List.of("batch", "time", "agreed", "kind", "taken", "paid", "change");
@@ -39,6 +39,10 @@ final class ExportColumns {
 
     private static boolean has(TableRow row, List<Integer> columns) {
         return !columns.isEmpty() && !row.cell(columns.get(0)).isEmpty();
+    }
+
+    boolean hasHops() {
+        return !trace.isEmpty();
     }
 
     Stream<Integer> all() {

@@ -41,6 +41,9 @@ public final class FlowCommand extends Subcommand {
     @Mixin
     private PaymentSource input;
 
+    @Mixin
+    private AssetFilter asset;
+
     @Option(
             names = "--from",
             paramLabel = "TIME",
@@ -187,6 +190,9 @@ public final class FlowCommand extends Subcommand {
         boolean isByDate = bounds.stream().anyMatch(bound -> Longs.tryParse(bound) == null);
         hasDatedHops = isByDate && input.isLedger();
         input.read(row -> {
+            if (!asset.admit(row)) {
+                return;
+            }
             row.trace().ifPresent(trace -> audit(row, trace));
             Optional<Long> date = row.trace()
                     .filter(trace -> isByDate)
@@ -198,6 +204,7 @@ public final class FlowCommand extends Subcommand {
                 windows.ifPresent(timed -> timed.add(time, row.payer(), row.payee(), row.amount(), row.payments()));
             }
         });
+        asset.omission().ifPresent(input::note);
         bounds.forEach(this::checkKindOfTime);
         return graph.build();
     }
@@ -250,7 +257,7 @@ public final class FlowCommand extends Subcommand {
             ends = ends.isEmpty() ? List.of(SampleEconomy.MINT, SampleEconomy.TAX_OFFICE) : ends;
         }
         Stream.concat(exemptNames.stream(), hub.stream()).forEach(name -> exempt.add(party(graph, name)));
-        FlowReport report = new FlowReport(graph, input.description(), input.warnings(), input.unit());
+        FlowReport report = new FlowReport(graph, input.description() + asset.label(), input.warnings(), input.unit());
         hub.ifPresent(name -> report.addColoredMoney(party(graph, name), rate.orElseThrow(), exempt));
         if (!ends.isEmpty()) {
             report.addMaximumFlow(party(graph, ends.get(0)), party(graph, ends.get(1)), windows);

@@ -15,8 +15,10 @@ import org.kingcobra.mac.Payment;
  *
  * @param time a ledger's payment number, a file's own time, or a row number from 0
  * @param payments how many payments the row stands for; 0 if the ledger has only split or merged coins
+ * @param asset the first asset, if the input names none
  */
-record PaymentRow(long time, String payer, String payee, long amount, long payments, Optional<Trace> trace) {
+record PaymentRow(
+        long time, String payer, String payee, long amount, long payments, String asset, Optional<Trace> trace) {
     /**
      * The fields that only a ledger's payments have.
      *
@@ -52,6 +54,7 @@ record PaymentRow(long time, String payer, String payee, long amount, long payme
                 name.apply(payment.to()),
                 payment.amount(),
                 payment.kind() == Payment.Kind.CHANGED ? 0 : 1,
+                payment.asset(),
                 Optional.of(trace));
     }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
+import org.kingcobra.mac.Asset;
 
 /** Streams the payments in a table. A missing payment would change every total, so a malformed row refuses the table. */
 final class PaymentTable {
@@ -14,6 +15,7 @@ final class PaymentTable {
     private final int payer;
     private final int payee;
     private final int amount;
+    private final Optional<Integer> asset;
     private final Optional<PaymentTimes> times;
     private final ExportColumns exported;
     private final List<Integer> used = new ArrayList<>();
@@ -26,6 +28,7 @@ final class PaymentTable {
         payer = table.column("--payer-column", options.payer.orElse("payer"));
         payee = table.column("--payee-column", options.payee.orElse("payee"));
         amount = table.column("--amount-column", options.amount.orElse("amount"));
+        asset = table.find("asset");
         Optional<Integer> time = table.timeColumn(options.time, needsTimes);
         exported = new ExportColumns(table.header());
         times = time.isPresent()
@@ -36,7 +39,13 @@ final class PaymentTable {
                 : Optional.empty();
         used.addAll(List.of(payer, payee, amount));
         time.ifPresent(used::add);
+        asset.ifPresent(used::add);
         used.addAll(exported.all().filter(column -> !used.contains(column)).toList());
+        // Without the rows of the other assets, a ledger's numbers would seem to have gaps.
+        if (asset.isPresent() && exported.hasHops() && !table.others(List.of()).contains(asset.get())) {
+            throw new UsageException(
+                    "--where would hide an export's other assets: choose one with 'analyse flow --asset NAME'");
+        }
         table.checkUniform("currency", used);
         table.checkUniform("status", used);
     }
@@ -49,6 +58,7 @@ final class PaymentTable {
     String description() throws UsageException {
         return "payers in " + table.nameOf(payer) + ", payees in " + table.nameOf(payee) + ", amounts in "
                 + table.nameOf(amount)
+                + asset.map(column -> ", assets in " + table.nameOf(column)).orElse("")
                 + times.map(time -> (hasDates() ? ", times in " : ", steps in ") + table.nameOf(time.column()))
                         .orElse(", no times")
                 + table.describeIgnored(used);
@@ -61,7 +71,13 @@ final class PaymentTable {
             if (units > 0) {
                 long time = times.isPresent() ? times.get().time(row) : rows++;
                 consumer.accept(new PaymentRow(
-                        time, row.id(payer), row.id(payee), units, exported.payments(row), exported.trace(row)));
+                        time,
+                        row.id(payer),
+                        row.id(payee),
+                        units,
+                        exported.payments(row),
+                        asset.map(row::cell).orElse(Asset.FIRST),
+                        exported.trace(row)));
             }
         });
     }

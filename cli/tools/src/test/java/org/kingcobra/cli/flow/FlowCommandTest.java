@@ -80,8 +80,8 @@ class FlowCommandTest {
             String[] export = {"analyse", "export", "--input", EXAMPLE, "--output", output, "--format", format};
             assertHas(CommandRun.of(export), "9 rows");
             assertEquals(2, CommandRun.of(export).status());
-            String readAs =
-                    "kingcobra: read as: payers in `payer`, payees in `payee`, amounts in `amount`, steps in `time`\n";
+            String readAs = "kingcobra: read as: payers in `payer`, payees in `payee`, amounts in `amount`,"
+                    + " assets in `asset`, steps in `time`\n";
             assertEquals(
                     new CommandRun(0, expected, readAs), CommandRun.of("analyse", "flow", "--json", "--input", output));
         }

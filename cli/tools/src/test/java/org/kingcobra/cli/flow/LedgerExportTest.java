@@ -39,6 +39,36 @@ class LedgerExportTest {
                 "analyse", "flow", "--json", "--input", input.toString(), "--from", from, "--until", until);
     }
 
+    private static CommandRun flowOf(String asset, Path input) {
+        return CommandRun.of("analyse", "flow", "--json", "--input", input.toString(), "--asset", asset);
+    }
+
+    @Test
+    void otherAssetsAreNeitherAddedNorMistakenForGaps(@TempDir Path folder) throws IOException {
+        String hops = """
+                time,payer,payee,amount,asset,agreed,batch,kind,taken,paid,change
+                1,m,a,5,coin,2026-01-10,1,MINTED,,1:0:5,
+                2,e,a,70,EUR,2026-01-10,2,MINTED,,2:0:70,
+                3,a,b,70,EUR,2026-01-10,3,SENT,2:0:70,2:1:70,
+                4,a,b,5,coin,2026-01-10,4,SENT,1:0:5,1:1:5,
+                """;
+        Path file = Files.writeString(folder.resolve("hops.csv"), hops);
+
+        CommandRun first = flow(folder, "1", "9");
+        assertHas(first, "volume:10,", "inputWarnings:0,", "gaps:0,");
+        assertTrue(first.err().contains("left out 2 rows of other assets, such as `EUR`"), first::toString);
+        assertHas(flowOf("EUR", folder), "volume:140,", "inputWarnings:0,", "gaps:0,");
+        assertTrue(CommandRun.of("analyse", "flow", "--input", file.toString())
+                .out()
+                .contains("asset coin"));
+        assertTrue(CommandRun.of("analyse", "flow", "--input", file.toString(), "--where=asset=EUR")
+                .err()
+                .contains("--where would hide"));
+
+        Files.writeString(file, hops.replaceFirst("\n3,.*", ""));
+        assertTrue(flowOf("EUR", folder).err().contains("lacks the payments 3 to 3"));
+    }
+
     @Test
     @Tag("full")
     void anExportHasEachPaymentOnce(@TempDir Path folder) throws IOException {
@@ -51,6 +81,9 @@ class LedgerExportTest {
             mint.call(new Mint(200, 20, MINT.id()));
             mint.call(new LedgerCommands.Transfer(List.of(new Spend(new CoinId(1), 0, BOB))));
             IntStream.rangeClosed(1, 50).forEach(n -> mint.call(new Money.Pay(BOB, 37, "invoice " + n)));
+            mint.call(new LedgerCommands.DefineAsset("EUR", MINT.id()));
+            mint.call(new LedgerCommands.MintAmount(900, MINT.id()).in("EUR"));
+            mint.call(new Money.Pay(BOB, 700).in("EUR"));
             mint.call(new Money.Pay(BOB, 3, "=1+1"));
         }
         for (String format : List.of("csv", "parquet")) {
@@ -65,20 +98,27 @@ class LedgerExportTest {
                             tables.toString(),
                             "--format",
                             format),
-                    "payments." + format + ": 53 rows");
-            assertHas(flow(tables, "2020-01-01", "2999-01-01"), "payments:52,volume:2053,", "selfPayments:1,");
+                    "payments." + format + ": 55 rows");
+            assertHas(
+                    flow(tables, "2020-01-01", "2999-01-01"),
+                    "payments:52,volume:2053,",
+                    "selfPayments:1,",
+                    "inputWarnings:0,");
+            assertHas(flowOf("EUR", tables.resolve("edges." + format)), "payments:1,volume:700,");
             assertHas(
                     flow(tables.resolve("payments." + format), "2020-01-01", "2999-01-01"), "payments:52,volume:2053,");
         }
         assertHas(flow(home, "2020-01-01", "2999-01-01"), "payments:52,volume:2053,");
+        assertHas(flowOf("EUR", home), "payments:1,volume:700,", "inputWarnings:0,");
         assertLinesMatch(
                 List.of(
-                        "number,date,kind,payer,payee,amount,reference",
-                        "1,2.*Z,MINTED,.*,4000,",
-                        "2,2.*Z,SENT,.*,200,",
-                        "3,2.*Z,SENT,.*,37,invoice 1",
-                        ">> 49 >>",
-                        "5.,.*,3,'=1\\+1"),
+                        "number,date,kind,payer,payee,amount,asset,reference",
+                        "1,2.*Z,MINTED,.*,4000,coin,",
+                        "2,2.*Z,SENT,.*,200,coin,",
+                        "3,2.*Z,SENT,.*,37,coin,invoice 1",
+                        ">> 50 >>",
+                        "5.,.*,700,EUR,",
+                        "5.,.*,3,coin,'=1\\+1"),
                 Files.readAllLines(folder.resolve("csv/payments.csv")));
     }
 

@@ -30,6 +30,8 @@ class PaymentTableTest {
             payer,payee,amount/a,b,1                                 | --decimals=2       | unit:0.01,
             payer,payee,amount,currency/a,b,1,EUR/a,b,2,JPY          | --where=currency=JPY | volume:2,
             payer,payee,amount,currency/a,b,1,EUR/a,b,2,JPY          | --where=currency=* | volume:3,
+            payer,payee,amount,Asset/a,b,1,EUR/a,b,2,JPY             | --asset=JPY        | volume:2,
+            payer,payee,amount,asset/a,b,1,coin/a,b,2,JPY            | --where=asset=*    | volume:1,
             payer,payee,amount/a,b,-1/a,b,2                          | --where=amount!=-* | volume:2,
             payer,payee,amount,time/a,b,1,1767225599.9/a,b,2,2026-01-01 | --from=2026-01-01 | volume:2,
             payer,payee,amount,step/a,b,1,1/a,b,2,20260101           | --time-column=step --from=2 | volume:2,
@@ -62,6 +64,7 @@ class PaymentTableTest {
             payer,payee,amount,date/a,b,1,20260201          | ISO 8601
             payer,payee,amount,date/a,b,1,1969-12-31        | from 1970 on
             payer,payee,amount,Currency/a,b,1,EUR/a,b,1,JPY | --where currency=VALUE
+            payer,payee,amount,asset/a,b,1,EUR/a,b,1,JPY    | `EUR`, `JPY`: choose one with --asset
             payer,payee,amount,status/a,b,1,/a,b,1,failed   | --where status=VALUE
             """)
     void aTableThatWouldNeedAGuessIsRefused(String table, String reason) throws IOException {

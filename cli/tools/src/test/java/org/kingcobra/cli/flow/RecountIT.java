@@ -109,7 +109,7 @@ class RecountIT {
                 "payments.parquet: " + (hubParty + lotCount * roundCount) + " rows");
         assertEquals(before, contents(home));
         assertEquals(
-                edges(),
+                Lists.transform(edges(), edge -> edge + " coin"),
                 rows(export.resolve("edges.parquet")).stream()
                         .filter(row -> !row.startsWith(names.get(mintParty)))
                         .toList());

@@ -11,7 +11,9 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -83,10 +85,17 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
         return new Builder<>();
     }
 
-    /** The graph of a ledger's payments, without splits and merges. The mint pays new coins, and gets retired ones. */
+    /**
+     * The graph of a ledger's payments, without splits and merges. The issuer pays new coins, and gets retired ones.
+     *
+     * @throws IllegalArgumentException if the payments are of several assets
+     */
     public static MoneyFlowGraph<ClientId> of(Iterator<Payment> payments) {
         Builder<ClientId> builder = builder();
+        Set<String> assets = new TreeSet<>();
         payments.forEachRemaining(payment -> {
+            assets.add(payment.asset());
+            checkArgument(assets.size() == 1, "expected payments of one asset, got %s: filter them", assets);
             if (payment.kind() != Payment.Kind.CHANGED) {
                 builder.add(payment.from(), payment.to(), payment.amount());
             }

@@ -7,9 +7,11 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
@@ -17,7 +19,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Rational;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.economy.flow.GainCycles.Exchange;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 import org.kingcobra.mac.economy.flow.PovertyProgramme.Plan;
@@ -40,6 +45,16 @@ class FlowOraclesTest {
                 .splitToStream(text)
                 .map(Splitter.on(' ').omitEmptyStrings()::splitToList)
                 .toList();
+    }
+
+    @Test
+    void paymentsOfSeveralAssetsMakeNoGraph() {
+        ClientId party = ClientId.keyless(Digest.ZERO);
+        List<Payment> payments = Stream.of("coin", "EUR")
+                .map(asset ->
+                        new Payment(1, Instant.EPOCH, party, party, 1, Optional.empty(), Payment.Kind.SENT, asset))
+                .toList();
+        assertThrows(IllegalArgumentException.class, () -> MoneyFlowGraph.of(payments.iterator()));
     }
 
     @Test
