@@ -120,7 +120,7 @@ public final class Cloud implements AutoCloseable {
                 (1_000 * population.with(MemberBehavior.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
         PanelAssumptions defaults = PanelAssumptions.DEFAULT;
         return List.of(
-                Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP)),
+                Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP).withGrant(MarketService.TAG)),
                 FusionService.MOUNT,
                 MarketService.mount(authority),
                 Court.mount(CourtRules.defaults(authority, roll)
@@ -143,7 +143,7 @@ public final class Cloud implements AutoCloseable {
         attack.ifPresent(act -> act.play(services(population)));
         MoneyAct money = new MoneyAct(population, participants, host);
         money.join();
-        SortedMap<String, Long> unpaid = money.spendTwice();
+        SortedMap<String, Long> victimGains = money.spendTwice();
         SensorAct sensors = new SensorAct(population, participants);
         MarketAct market = new MarketAct(population, participants, host);
         market.open();
@@ -155,10 +155,10 @@ public final class Cloud implements AutoCloseable {
         }
         ParticipantKeys.allDone(
                 population.arbiters(), arbiter -> participants.client(arbiter).submit(new Attend()));
-        return report(market, sensors, unpaid);
+        return report(market, sensors, victimGains);
     }
 
-    private CloudReport report(MarketAct market, SensorAct sensors, SortedMap<String, Long> unpaid) {
+    private CloudReport report(MarketAct market, SensorAct sensors, SortedMap<String, Long> victimGains) {
         List<Verdict> verdicts = Lists.reverse(new CourtReader(reader()).convictions(Integer.MAX_VALUE));
         List<Conviction> replicas = attack.map(ReplicaAct::convictions).orElse(List.of());
         List<Finding> findings = new ArrayList<>();
@@ -185,7 +185,7 @@ public final class Cloud implements AutoCloseable {
                 reader().call(new TotalSupply()),
                 host.audit().get(),
                 unverified,
-                unpaid,
+                victimGains,
                 market.rivalLosses(MoneyAct.BOND));
         Narrator narrator = new Narrator(population, participants, market, verdicts, view);
         List<Chapter> story = new ArrayList<>(narrator.chapters(sensors.lastRound()));

@@ -24,9 +24,9 @@ final class CloudInvariants {
                 "the ledger does not balance: " + view.supply() + " " + view.audit()));
         checks.add(none("evidence-verifies-offline", "the evidence fails against", view.unverified()));
         checks.add(none(
-                "victims-are-paid",
-                "not paid",
-                Maps.filterValues(view.unpaid(), lack -> lack != 0).keySet()));
+                "double-spends-pay-nobody",
+                "paid",
+                Maps.filterValues(view.victimGains(), gain -> gain != 0).keySet()));
         checks.add(none(
                 "rivals-lose-money",
                 "no loss",

@@ -11,7 +11,7 @@ import org.kingcobra.mac.Supply;
  * @param replicas the correct ones; none if the services ran without a group
  * @param audit all that is wrong in the ledger's books
  * @param unverified the convicted whose evidence an offline check refuses
- * @param unpaid how much each victim of a double spend lacks
+ * @param victimGains how much each victim of a double spend has got for its proof
  * @param rivalLosses how much each rival has lost by its disputes
  */
 record CloudView(
@@ -19,5 +19,5 @@ record CloudView(
         Supply supply,
         List<String> audit,
         List<String> unverified,
-        SortedMap<String, Long> unpaid,
+        SortedMap<String, Long> victimGains,
         SortedMap<String, Long> rivalLosses) {}

@@ -39,18 +39,17 @@ record MoneyAct(Population population, ParticipantKeys participants, ServiceHost
                 population.members(), member -> participants.client(member).submit(new Join(member)));
     }
 
-    /** Plays all double spends, and returns how much each victim lacks afterwards of the value of its slips. */
+    /** Plays all double spends, and returns how much each victim has gained by them. A slip is a cheque, so that must be 0. */
     SortedMap<String, Long> spendTwice() {
-        SortedMap<String, Long> due = new TreeMap<>();
-        List<String> spenders = population.with(MemberBehavior.DOUBLE_SPENDER);
-        for (String spender : spenders) {
+        SortedMap<String, Long> balances = new TreeMap<>();
+        for (String spender : population.with(MemberBehavior.DOUBLE_SPENDER)) {
             String victim = population.victim(spender);
-            due.put(victim, due.computeIfAbsent(victim, participants::balance) + SLIP);
+            balances.computeIfAbsent(victim, participants::balance);
             spendTwice(spender, victim);
         }
-        host.advanceTo(Duration.ofSeconds(1)); // The court pays by a timer.
-        due.replaceAll((victim, balance) -> balance - participants.balance(victim));
-        return due;
+        host.advanceTo(Duration.ofSeconds(1)); // The court would pay by a timer.
+        balances.replaceAll((victim, before) -> participants.balance(victim) - before);
+        return balances;
     }
 
     private void spendTwice(String spender, String victim) {

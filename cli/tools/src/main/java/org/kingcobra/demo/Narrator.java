@@ -68,7 +68,8 @@ final class Narrator {
                 spender,
                 line(
                         "%s pays %s with a slip for %d, but first moves all its money away.",
-                        spender, victim, MoneyAct.SLIP));
+                        spender, victim, MoneyAct.SLIP),
+                line("%s redeems the slip before it delivers, and gets a proof instead of the money.", victim));
     }
 
     private Chapter cheat(String seller) {

@@ -28,7 +28,7 @@ class CloudInvariantsTest {
     private final List<String> unverified = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private Supply supply = new Supply(100, 30, 20, 10, 0);
-    private long unpaid;
+    private long victimGain;
     private long rivalLoss = 5;
 
     CloudInvariantsTest() {
@@ -82,9 +82,9 @@ class CloudInvariantsTest {
     }
 
     @Test
-    void anUnpaidVictimIsNoticed() {
-        unpaid = 1;
-        assertBroken("victims-are-paid");
+    void aPaidProofIsNoticed() {
+        victimGain = 1;
+        assertBroken("double-spends-pay-nobody");
     }
 
     @Test
@@ -149,7 +149,7 @@ class CloudInvariantsTest {
                 supply,
                 audit,
                 unverified,
-                ImmutableSortedMap.of("seller-0", unpaid),
+                ImmutableSortedMap.of("seller-0", victimGain),
                 ImmutableSortedMap.of("buyer-0", rivalLoss));
         return CloudInvariants.check(view, score(), isStory).stream()
                 .filter(InvariantCheck::isBroken)
