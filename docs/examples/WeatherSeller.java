@@ -15,7 +15,8 @@ public class WeatherSeller {
     public static void main(String[] arguments) {
         var mint = Identities.generate();
         try (ReplicaGroup group = Replicas.embedded(
-                4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000)), MarketService.mount(mint.id()))) {
+                4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000).withGrant(MarketService.TAG)),
+                MarketService.mount(mint.id()))) {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
             group.client(mint).call(new LedgerCommands.Mint(5, 2, alice.id()));

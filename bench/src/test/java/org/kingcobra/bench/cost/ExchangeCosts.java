@@ -9,6 +9,7 @@ import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
@@ -31,6 +32,8 @@ public final class ExchangeCosts {
                     StockExchange.mount(EVE.id()))
             .add("sell, each refused", replica -> {
                 open(replica);
+                replica.execute(EVE, new MintAmount(1, EVE.id())).orThrow();
+                replica.execute(EVE, NamedRequest.TAG, order(true, 1)).orThrow();
                 return Asked.often(BOB, NamedRequest.TAG, order(false, 1));
             })
             .add("sell into the largest bid", replica -> {
@@ -53,8 +56,9 @@ public final class ExchangeCosts {
     private static void open(ServiceHarness replica) {
         replica.advanceTo(1_000_000);
         replica.execute(EVE, new MintAmount(TICKS, BOB.id())).orThrow();
-        replica.execute(EVE, new ListStock(new Stock("KC", EVE.id(), TICKS, 1, 1)))
-                .orThrow();
+        replica.execute(EVE, new DefineAsset("KC", EVE.id())).orThrow();
+        replica.execute(EVE, new MintAmount(TICKS, EVE.id()).in("KC")).orThrow();
+        replica.execute(EVE, new ListStock(new Stock("KC", 1, 1))).orThrow();
     }
 
     private static ByteString order(boolean buys, int quantity) {

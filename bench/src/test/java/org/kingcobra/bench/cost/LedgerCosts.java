@@ -84,8 +84,9 @@ public final class LedgerCosts {
                 return often(EVE, new Money.Pay(EVE.id(), Ledger.COINS_MAX * VALUE));
             })
             .add("redeem", replica -> {
-                List<OpenedEscrow> reserved = escrows(replica, i -> EVE.id());
-                return requests(BOB, MANY, i -> redeem(reserved.get(i).coin()));
+                List<Coin> coins = fill(replica, EVE.id());
+                fill(replica, BOB.id());
+                return requests(BOB, coins.size(), i -> redeem(coins.get(i)));
             })
             .add("redeem, coin given away", replica -> often(BOB, redeem(largestPayments(replica))))
             .add("hold", replica -> {
@@ -148,7 +149,7 @@ public final class LedgerCosts {
         return holdings(replica, holder);
     }
 
-    static List<Coin> holdings(ServiceHarness replica, ClientId holder) {
+    private static List<Coin> holdings(ServiceHarness replica, ClientId holder) {
         return replica.service(LedgerService.class).holdings(holder);
     }
 
