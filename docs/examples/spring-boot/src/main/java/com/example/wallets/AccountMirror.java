@@ -8,6 +8,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerEvents.Posted;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
@@ -40,6 +41,9 @@ class AccountMirror {
     }
 
     void post(Posted event) {
+        if (!event.payment().asset().equals(Asset.FIRST)) {
+            return; // Any party can issue an asset and send it to our accounts. Each asset numbers its own lines.
+        }
         ClientId account = event.account();
         Head head = headOf(account).orElseGet(() -> open(account, 0, 0));
         if (event.line() > head.line() + 1) {

@@ -18,6 +18,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Permit.Role;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerEvents.Posted;
 import org.kingcobra.mac.LedgerEvents.Received;
@@ -67,6 +68,17 @@ class AccountMirrorTest {
         mirror.load();
         assertEquals(List.of(100L, 200L, 300L, 400L, 500L), balances());
         assertThrows(IllegalStateException.class, () -> mirror.post(new Received(events.get(0).payment(), 2, 200)));
+    }
+
+    @Test
+    void anotherAssetIsNotMirrored() {
+        party.on(Received.class, Posted.subject(account, "acme:rice"), events::add);
+        party.call(new DefineAsset("acme:rice", account));
+        party.call(new MintAmount(7, account).in("acme:rice"));
+        credit(1);
+        assertEquals(2, events.size());
+        events.forEach(mirror::post);
+        assertEquals(List.of(100L), balances());
     }
 
     @Test
