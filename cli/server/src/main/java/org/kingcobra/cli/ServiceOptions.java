@@ -94,10 +94,7 @@ public final class ServiceOptions {
         if (!others.isEmpty()) {
             all.addAll(0, StandardServices.withRequestIds(others, settings));
         } else if (typed.isEmpty() || !settings.isEmpty()) {
-            all.addAll(
-                    0,
-                    StandardServices.mounts(
-                            added.equals("none") ? settings : StandardServices.extend(settings, added)));
+            all.addAll(0, StandardServices.mounts(settings, added));
         }
         return all;
     }
@@ -123,6 +120,10 @@ public final class ServiceOptions {
             Services.check(all, settings);
             Services.checkDeterminism(typed);
             Services.checkDeterminism(others);
+            if (others.isEmpty() && !settings.isEmpty()) {
+                StandardServices.missingGrant(settings, added)
+                        .ifPresent(advice -> spec.commandLine().getErr().println("kingcobra: " + advice));
+            }
         } catch (IOException | IllegalArgumentException e) {
             throw new UsageException(
                     String.valueOf(e.getMessage()).lines().map(SafeText::line).collect(Collectors.joining("\n")));

@@ -88,10 +88,13 @@ public final class StandardServices {
             };
         }
 
-        Mount mount(Map<String, String> settings) throws UsageException {
+        Mount mount(Map<String, String> settings, boolean grantsMarket) throws UsageException {
             ClientId authority = ClientId.AUTHORITY;
             return switch (this) {
-                case LEDGER -> Ledger.mount(ledgerConfiguration(settings, authority));
+                case LEDGER -> {
+                    LedgerConfiguration ledger = ledgerConfiguration(settings, authority);
+                    yield Ledger.mount(grantsMarket ? ledger.withGrant(MarketService.TAG) : ledger);
+                }
                 case FUSION -> FusionService.MOUNT;
                 case MARKET -> MarketService.mount(authority);
                 case COURT -> Court.mount(courtRules(settings, authority));
@@ -168,7 +171,7 @@ public final class StandardServices {
     }
 
     /** The settings with further services, which get their defaults. */
-    static Map<String, String> extend(Map<String, String> settings, String added) throws UsageException {
+    private static Map<String, String> extend(Map<String, String> settings, String added) throws UsageException {
         Set<Standard> wanted = Sets.union(chosen(settings), parse(added));
         Map<String, String> extended = new LinkedHashMap<>(settings);
         select(added, settings(List.of())).forEach(extended::putIfAbsent);
@@ -215,16 +218,39 @@ public final class StandardServices {
      * @throws UsageException if a setting is missing, unknown or malformed
      */
     public static List<Mount> mounts(Map<String, String> settings) throws UsageException {
+        return mounts(settings, "none");
+    }
+
+    /**
+     * The same with services that were added later. The ledger's configuration never changes, so it has a grant only for a market that
+     * the group has had from its start. The court needs none.
+     */
+    static List<Mount> mounts(Map<String, String> initial, String added) throws UsageException {
+        Map<String, String> settings = added.equals("none") ? initial : extend(initial, added);
         if (!areStandard(settings)) {
             throw new UsageException(SafeText.line("the service settings in group.yaml are wrong: expected "
                     + settingNames(chosen(settings)) + " and names like SERVICE.NAME, got " + settings.keySet()));
         }
         List<Mount> mounts = new ArrayList<>();
         for (Standard each : chosen(settings)) {
-            mounts.add(each.mount(settings));
+            mounts.add(each.mount(settings, hasInitialGrant(initial)));
         }
         mounts.add(requestIds(settings));
         return List.copyOf(mounts);
+    }
+
+    private static boolean hasInitialGrant(Map<String, String> initial) throws UsageException {
+        return chosen(initial).contains(Standard.MARKET);
+    }
+
+    /** Advice for a group whose market starts without a grant. */
+    static Optional<String> missingGrant(Map<String, String> initial, String added) throws UsageException {
+        return hasInitialGrant(initial)
+                        || !Sets.union(chosen(initial), parse(added)).contains(Standard.MARKET)
+                ? Optional.empty()
+                : Optional.of("the market refuses orders until it has a grant. If it has none yet, vote for one:"
+                        + " kingcobra govern propose mac.Grant '{\"serviceTag\":" + MarketService.TAG
+                        + ",\"isGranted\":true}'");
     }
 
     private static LedgerConfiguration ledgerConfiguration(Map<String, String> settings, ClientId authority)

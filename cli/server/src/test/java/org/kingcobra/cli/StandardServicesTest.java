@@ -1,12 +1,18 @@
 package org.kingcobra.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerService;
+import org.kingcobra.market.MarketService;
 
 class StandardServicesTest {
     @Test
@@ -16,6 +22,32 @@ class StandardServicesTest {
         Map<String, String> bootstrapped = StandardServices.select("ledger,fusion", all);
         assertEquals(
                 GroupRecord.servicesOf(StandardServices.mounts(StandardServices.select("ledger,fusion,court", all))),
-                GroupRecord.servicesOf(StandardServices.mounts(StandardServices.extend(bootstrapped, "ledger,court"))));
+                GroupRecord.servicesOf(StandardServices.mounts(bootstrapped, "ledger,court")));
+    }
+
+    @Test
+    void onlyAMarketThatWasChosenAtTheStartHasAGrant() throws UsageException {
+        assertEquals(List.of(MarketService.TAG), grants("all", "none"));
+        assertEquals(List.of(MarketService.TAG), grants("ledger,market", "ledger,court"));
+        assertEquals(List.of(), grants("ledger,court", "none"));
+        assertEquals(List.of(), grants("ledger", "ledger,market"));
+        assertEquals(List.of(), grants("none", "ledger,market"));
+        assertEquals(Optional.empty(), StandardServices.missingGrant(initial("all"), "ledger,market"));
+        assertEquals(Optional.empty(), StandardServices.missingGrant(initial("ledger"), "ledger,court"));
+        assertTrue(StandardServices.missingGrant(initial("ledger"), "ledger,market")
+                .orElseThrow()
+                .contains("mac.Grant '{\"serviceTag\":4,"));
+    }
+
+    private static Map<String, String> initial(String choice) throws UsageException {
+        return StandardServices.select(choice, StandardServices.settings(List.of()));
+    }
+
+    private static List<Integer> grants(String choice, String added) throws UsageException {
+        Mount ledger = StandardServices.mounts(initial(choice), added).get(0);
+        return ServiceHarness.with(ledger)
+                .service(LedgerService.class)
+                .configuration()
+                .grants();
     }
 }
