@@ -83,8 +83,9 @@ final class PaymentCommands {
         if (pay.amount() > 0) {
             CoinBook.admitPayee(pay.to(), call);
         }
-        Order order =
-                new Order(kindOf(call), debit.account, pay.to(), pay.reference().orElse(""));
+        // The payer has not signed what its issuer takes, so that is no evidence of a double spend.
+        Kind kind = debit.taker.isPresent() ? Kind.PAID : kindOf(call);
+        Order order = new Order(kind, debit.account, pay.to(), pay.reference().orElse(""));
         return payAmount(order, pay.amount(), debit.taker, call);
     }
 

@@ -134,6 +134,15 @@ class FreezeTest {
     }
 
     @Test
+    void anIssuerCannotFrameAHolderByTakingAPromisedCoin() {
+        Spend promised = cast.ledger().holdings(CAROL.id()).get(0).to(ALICE.id());
+        PaymentSlip slip = PaymentSlip.sign(cast.harness.client(CAROL).groupId(), CAROL, promised, DEADLINE);
+        cast.done(MINT, FREEZE);
+        cast.done(MINT, TAKE);
+        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, new Redeem(slip));
+    }
+
+    @Test
     void aFreezeHoldsForOneAssetAndNeedsNoRoom() {
         cast.done(MINT, new DefineAsset("GO", BOB.id()));
         cast.done(BOB, FREEZE.in("GO"));
