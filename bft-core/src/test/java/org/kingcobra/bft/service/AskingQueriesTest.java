@@ -96,7 +96,7 @@ class AskingQueriesTest {
         assertEquals("end", ada.call(new Ask()));
         script = reader -> reader.ask(new Ask());
         assertTrue(assertThrows(IllegalStateException.class, () -> ada.call(new Ask()))
-                .getMessage()
+                .toString()
                 .contains("nested too deeply"));
     }
 

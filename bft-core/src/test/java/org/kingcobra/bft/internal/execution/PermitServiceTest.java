@@ -187,8 +187,7 @@ class PermitServiceTest {
                 () -> RequestIds.call(desk, "first", new Count()),
                 () -> desk.as(identity("ada")).call(new Count()),
                 () -> group.client("ada").as(identity("desk")).call(new Count()))) {
-            assertTrue(
-                    assertThrows(RefusedException.class, attempt).getMessage().contains("can only read"));
+            assertTrue(assertThrows(RefusedException.class, attempt).toString().contains("can only read"));
         }
         assertTrue(group.client("ada").as(identity("desk")).call(new Views(id("ada"))));
         assertFalse(desk.as(identity("ada")).call(new Views(id("acme"))));

@@ -68,7 +68,7 @@ final class PermitChecks {
     /** A party names a viewer, which asks about its own and other parties' clients, and tries to change them. */
     private void checkViewer(ClientRequestGenerator requests) {
         Identity viewer = requests.mostly(permit -> permit.state() == Permit.State.PERMITTED);
-        Optional<Identity> party = model.ownerOf(viewer.id()).map(business.partyKeys::get);
+        Optional<Identity> party = model.ownerOf(viewer.id()).map(name -> business.partyKeys.get(name));
         if (party.isEmpty()) {
             return;
         }

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.execution.governance;
 
-import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ record GrowthSamples(List<Sample> samples) {
             if (samples.get(at).bytes - bytes > Math.max(0, capacityBytes - bytes) / ShareForecast.WINDOWS_AHEAD) {
                 break;
             }
-            long newerMicros = Iterables.getLast(kept).micros;
+            long newerMicros = kept.get(kept.size() - 1).micros;
             long ageMicros = nowMicros - newerMicros;
             boolean isNeeded =
                     at == samples.size() - 1 || newerMicros - samples.get(at + 1).micros > ageMicros / GAPS_PER_AGE;

@@ -73,7 +73,7 @@ class GrowthSamplesTest {
         assertFalse(hourly.stream().anyMatch(ShareForecast::needsRoom));
         for (ShareForecast forecast : hourly.subList(7 * 24, hourly.size())) {
             long left = 100 - forecast.percent();
-            assertEquals(left, forecast.daysUntilFull().orElseThrow(), left / 6.0);
+            assertEquals((double) left, forecast.daysUntilFull().orElseThrow(), left / 6.0);
         }
     }
 
