@@ -71,6 +71,8 @@ class AllowanceTest {
 
     record Hoard() implements Command<Answer.Done> {}
 
+    record HoardWithoutClient() implements Command<Answer.Done> {}
+
     record Scribble(int characters) implements Command<Answer.Done> {}
 
     private enum Reason {
@@ -91,6 +93,9 @@ class AllowanceTest {
             return "x".repeat(echo.characters());
         });
         service.action(Hoard.class, (hoard, call) -> call.every(Duration.ofMinutes(1), hoard));
+        service.action(
+                HoardWithoutClient.class,
+                (hoard, call) -> call.withoutClient().every(Duration.ofMinutes(1), new Hoard()));
         service.timer(Hoard.class, (hoard, call) -> files.put(call.nextId(), "x".repeat(4_000)));
         return files;
     });
@@ -243,6 +248,15 @@ class AllowanceTest {
 
         setWeights("acme:1,bolt:9,cedar:1,delta:1");
         assertFalse(as("acme").forecasts().get(1).needsRoom());
+    }
+
+    @Test
+    void theForecastOfTheAuthorityCoversTimersWithoutAClient() {
+        group.client("bolt").call(new HoardWithoutClient());
+        group.advance(Duration.ofMinutes(10));
+        assertEquals(
+                List.of(false, false, false, false, true),
+                Lists.transform(as("acme").forecasts(), ShareForecast::needsRoom));
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution.governance;
 import java.util.List;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.DueWork;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
@@ -85,13 +86,15 @@ public final class ShareGrowth {
         return party.equals(NO_PARTY) ? ShareForecast.AUTHORITY : party;
     }
 
-    /** The authority's share limits its commands and its own clients separately, so the larger of the two counts. */
+    /** The authority's share limits its commands, its own clients and timers without a client separately, so the largest counts. */
     private long storedBytes(String party) {
         if (parties.partyCount() == 0) {
             return journal.storage().usedBytes();
         }
         StorageUsage usage = StorageUsage.of(journal);
-        long ofCommands = party.equals(NO_PARTY) ? usage.heldBy(ClientId.AUTHORITY) : 0;
-        return Math.max(ofCommands, usage.heldBy(parties.accountOf(party)));
+        long ofKeyless = party.equals(NO_PARTY)
+                ? Math.max(usage.heldBy(ClientId.AUTHORITY), usage.heldBy(DueWork.NO_CLIENT))
+                : 0;
+        return Math.max(ofKeyless, usage.heldBy(parties.accountOf(party)));
     }
 }
