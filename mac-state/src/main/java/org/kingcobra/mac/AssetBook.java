@@ -127,8 +127,9 @@ final class AssetBook {
                         require(named.apply(command).assetName()).issuer().equals(ClientId.AUTHORITY));
     }
 
+    /** A revoked client sends nothing, but its timers still run in its name. */
     static boolean isIssuer(Asset asset, Invocation call) {
-        return call.hasRoleOf(asset.issuer())
+        return (call.hasRoleOf(asset.issuer()) && !call.isRevoked(call.client()))
                 || call.caller().stream().mapToObj(Money::account).anyMatch(asset.issuer()::equals);
     }
 

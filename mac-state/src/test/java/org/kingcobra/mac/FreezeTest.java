@@ -143,6 +143,17 @@ class FreezeTest {
     }
 
     @Test
+    void aRevokedIssuersTimerMintsNothing() {
+        cast.done(MINT, new DefineAsset("GO", CAROL.id()));
+        Cast.Run mint = cast.script(call -> call.call(new MintAmount(10, BOB.id()).in("GO")));
+        cast.done(CAROL, cast.script(call -> call.every(HOUR, mint)));
+        cast.harness.advance(HOUR.plusMinutes(1));
+        bank.revoke(CAROL.id());
+        cast.harness.advance(Duration.ofDays(1));
+        assertEquals(10, cast.ledger().supply("GO").minted());
+    }
+
+    @Test
     void aFreezeHoldsForOneAssetAndNeedsNoRoom() {
         cast.done(MINT, new DefineAsset("GO", BOB.id()));
         cast.done(BOB, FREEZE.in("GO"));
