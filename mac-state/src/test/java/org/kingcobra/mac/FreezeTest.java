@@ -154,6 +154,21 @@ class FreezeTest {
     }
 
     @Test
+    void aRevokedClientsTimerRedeemsNoSlip() {
+        Spend promised = cast.ledger().holdings(BOB.id()).get(0).to(CAROL.id());
+        PaymentSlip slip = PaymentSlip.sign(cast.harness.client(BOB).groupId(), BOB, promised, Long.MAX_VALUE);
+        Cast.Run redeem = cast.script(call -> call.call(new Redeem(slip)));
+        cast.done(CAROL, cast.script(call -> call.after(HOUR, redeem)));
+        bank.revoke(CAROL.id());
+        cast.harness.advance(Duration.ofDays(1));
+        assertEquals(100, balance().value());
+
+        bank.permit(CAROL);
+        cast.harness.advance(Duration.ofDays(1));
+        assertEquals(200, balance().value());
+    }
+
+    @Test
     void aFreezeHoldsForOneAssetAndNeedsNoRoom() {
         cast.done(MINT, new DefineAsset("GO", BOB.id()));
         cast.done(BOB, FREEZE.in("GO"));
