@@ -1,11 +1,9 @@
 package org.kingcobra.mac;
 
-import com.google.common.collect.Streams;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
@@ -24,30 +22,23 @@ import org.kingcobra.mac.LedgerQueries.EscrowState;
  */
 record AccountAccess(Requester reader, AssetBook assets) {
     /** Stands for all parties in an index. */
-    private static final String ALL = "";
+    static final String ALL = "";
 
-    /**
-     * The parties under which an index lists an entry that concerns two accounts. A group of one owner has none. Most entries are of the
-     * first asset, so all of those are read from the ledger's own order instead.
-     */
-    static List<String> partiesOf(String asset, ClientId one, ClientId other, Invocation call) {
-        return Streams.concat(
-                        asset.equals(Asset.FIRST) ? Stream.empty() : Stream.of(ALL),
-                        call.ownerOf(one).stream(),
-                        call.ownerOf(other).stream())
-                .distinct()
-                .toList();
+    /** The parties under which an index lists an entry that concerns two accounts. A group of one owner has none. */
+    static List<String> partiesOf(boolean withAll, ClientId one, ClientId other, Invocation call) {
+        List<String> parties = new ArrayList<>(withAll ? List.of(ALL) : List.of());
+        call.ownerOf(one).ifPresent(parties::add);
+        call.ownerOf(other).filter(party -> !parties.contains(party)).ifPresent(parties::add);
+        return parties;
     }
 
     /** Chooses the index that holds what the reader may see, so that its cost does not depend on the entries of others. */
-    <T> T select(String asset, Supplier<T> ofLedger, Function<String, T> ofParty, Function<AccountKey, T> ofAccount) {
-        if (isService()
-                || isIssuer(asset)
-                || (reader.viewsParty() && reader.party().isEmpty())) {
-            return asset.equals(Asset.FIRST) ? ofLedger.get() : ofParty.apply(ALL);
+    <T> T select(String asset, Function<String, T> ofParty, Function<AccountKey, T> ofAccount) {
+        if (isService() || isIssuer(asset)) {
+            return ofParty.apply(ALL);
         }
         return reader.viewsParty()
-                ? ofParty.apply(reader.party().orElseThrow())
+                ? ofParty.apply(reader.party().orElse(ALL))
                 : ofAccount.apply(new AccountKey(reader.client(), asset));
     }
 

@@ -37,9 +37,9 @@ final class AssetBook {
                 "supplyCap", Long.toString(configuration.supplyCap()), ChangeSetting.wholeNumber(1, Long.MAX_VALUE));
         assets.put(Asset.FIRST, new Asset(Asset.FIRST, administrator, 0, configuration.supplyCap()));
         configuration.grants().forEach(tag -> grants.put(new Granted(Asset.FIRST, tag), Done.DONE));
-        service.governedWhen(DefineAsset.class, (define, call) -> needsVote(define.name(), call))
+        service.governedWhen(DefineAsset.class, (define, call) -> needsVote(mayDefine(define, call)))
                 .action(DefineAsset.class, this::define);
-        service.governedWhen(ChangeAsset.class, (change, call) -> needsVote(change.name(), call))
+        service.governedWhen(ChangeAsset.class, (change, call) -> needsVote(mayChange(change, call)))
                 .action(ChangeAsset.class, this::change);
     }
 
@@ -74,8 +74,25 @@ final class AssetBook {
                 : asset;
     }
 
-    private boolean needsVote(String name, Invocation call) {
-        return administrator.equals(ClientId.AUTHORITY) && !isOfSendersParty(name, call);
+    private boolean needsVote(boolean isPartysOwn) {
+        return administrator.equals(ClientId.AUTHORITY) && !isPartysOwn;
+    }
+
+    /** A party names no issuer of another party, which would seem to vouch for the asset. */
+    private static boolean mayDefine(DefineAsset define, Invocation call) {
+        return isOfSendersParty(define.name(), call) && isOwnOrService(define.issuer(), call);
+    }
+
+    /** A party cannot undo a vote that has given its asset to another. */
+    private boolean mayChange(ChangeAsset change, Invocation call) {
+        ClientId issuer = require(change.name()).issuer();
+        return isOfSendersParty(change.name(), call)
+                && call.ownerOf(issuer).equals(call.party())
+                && isOwnOrService(change.issuer().orElse(issuer), call);
+    }
+
+    private static boolean isOwnOrService(ClientId issuer, Invocation call) {
+        return call.ownerOf(issuer).equals(call.party()) || (issuer.isKeyless() && !issuer.equals(ClientId.AUTHORITY));
     }
 
     private static boolean isOfSendersParty(String name, Invocation call) {
@@ -85,9 +102,9 @@ final class AssetBook {
                 .isPresent();
     }
 
-    private void store(Asset asset, Invocation call) {
+    private void store(Asset asset, boolean isPartysOwn, Invocation call) {
         call.require(
-                call.hasRoleOf(administrator) || isOfSendersParty(asset.name(), call),
+                call.hasRoleOf(administrator) || isPartysOwn,
                 LedgerStatus.NOT_THE_MINT,
                 LedgerReason.ADMINISTRATOR_ONLY.with());
         if (!asset.issuer().equals(ClientId.AUTHORITY)) {
@@ -98,7 +115,7 @@ final class AssetBook {
 
     private void define(DefineAsset define, Invocation call) {
         call.require(!assets.contains(define.name()), LedgerStatus.ASSET_EXISTS);
-        store(define.toAsset(), call);
+        store(define.toAsset(), mayDefine(define, call), call);
     }
 
     private void change(ChangeAsset change, Invocation call) {
@@ -114,7 +131,7 @@ final class AssetBook {
                 change.cap().orElse(old.cap()));
         // A full quota must not keep a stolen key in office.
         call.withoutQuota(() -> {
-            store(next, call);
+            store(next, mayChange(change, call), call);
             return Done.DONE;
         });
     }

@@ -226,6 +226,9 @@ final class CoinBook {
 
     /** No quota refuses the freeze of an existing account, which may be urgent. */
     void freeze(AccountKey key, Optional<ClientId> actor, Invocation call) {
+        if (account(key).frozenBy().equals(actor)) {
+            return;
+        }
         open(key);
         call.withoutQuota(() -> {
             accounts.put(key, account(key).withFreezeOf(actor).pack());
@@ -235,15 +238,25 @@ final class CoinBook {
 
     /** Runs the moves of one request, and refuses it if they have left its sender beyond its quota. */
     <R> R post(Invocation call, Function<Posting, R> moves) {
-        R result = settle(call, moves);
+        List<Posted> lines = new ArrayList<>();
+        R result = run(call, moves, lines::add);
         call.requireQuota(0);
+        lines.forEach(line -> publish(line, call)); // The quota also binds their listeners.
         return result;
     }
 
     /** Runs the moves of one request regardless of the quota, and returns their result. */
     <R> R settle(Invocation call, Function<Posting, R> moves) {
+        return run(call, moves, line -> publish(line, call));
+    }
+
+    private static void publish(Posted line, Invocation call) {
+        call.publish(Posted.subject(line.account(), line.payment().asset()), line);
+    }
+
+    private <R> R run(Invocation call, Function<Posting, R> moves, Consumer<Posted> lines) {
         return call.withoutQuota(() -> {
-            Posting posting = new Posting(call);
+            Posting posting = new Posting(call, lines);
             R result = moves.apply(posting);
             posting.finish();
             return result;
@@ -253,6 +266,7 @@ final class CoinBook {
     /** The moves of one request. It merges coins only at its end, so no coin that the request names disappears. */
     final class Posting {
         private final Invocation call;
+        private final Consumer<Posted> lines;
         private final Map<AccountKey, Account> before = new TreeMap<>();
         private final Map<AccountKey, Account> after = new TreeMap<>();
         private final Map<String, Totals> changes = new TreeMap<>();
@@ -261,8 +275,9 @@ final class CoinBook {
         private Optional<ClientId> taker = Optional.empty();
         private boolean namesCoins;
 
-        private Posting(Invocation call) {
+        private Posting(Invocation call, Consumer<Posted> lines) {
             this.call = call;
+            this.lines = lines;
             Issued old = issued.get();
             nextSerial = Math.max(old.lastSerial, call.idFloor()) + 1;
             ByteString envelope = call.ordered().origin().envelope();
@@ -378,8 +393,7 @@ final class CoinBook {
             Account account = statements.addLine(key, account(key), payment);
             after.put(key, account);
             long line = account.newest().line();
-            call.publish(
-                    Posted.subject(key.holder(), key.asset()),
+            lines.accept(
                     payment.effectOn(key.holder()) < 0
                             ? new Sent(payment, line, account.total())
                             : new Received(payment, line, account.total()));

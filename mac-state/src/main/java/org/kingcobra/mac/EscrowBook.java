@@ -48,6 +48,7 @@ final class EscrowBook {
     /**
      * @param coin empty if the escrow holds no money
      * @param deadline empty if a service holds the escrow
+     * @param opener the client whose command or timer has opened it. A service with a grant needs no consent of the payer
      * @param parties those under which {@link #byParty} lists the escrow
      */
     private record Escrow(
@@ -57,6 +58,7 @@ final class EscrowBook {
             String reference,
             Optional<Deadline> deadline,
             String asset,
+            ClientId opener,
             List<String> parties) {
         long value() {
             return coin.map(Coin::value).orElse(0L);
@@ -117,7 +119,7 @@ final class EscrowBook {
         call.require(end.isAfter(hops.now(call)), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         configuration.requireTimeout(Duration.between(hops.now(call), end));
         Deadline deadline = new Deadline(end, call.at(end, new RefundRange(id, id)));
-        List<String> parties = AccountAccess.partiesOf(payer.asset(), payer.holder(), open.payee(), call);
+        List<String> parties = AccountAccess.partiesOf(/* withAll= */ true, payer.holder(), open.payee(), call);
         add(
                 id,
                 new Escrow(
@@ -127,6 +129,7 @@ final class EscrowBook {
                         "",
                         Optional.of(deadline),
                         payer.asset(),
+                        call.client(),
                         parties),
                 call);
         return new OpenedEscrow(id, coin);
@@ -153,11 +156,18 @@ final class EscrowBook {
         EscrowId id = nextId(call.caller().orElseThrow(), call);
         Optional<Coin> coin =
                 taken.isEmpty() ? Optional.empty() : Optional.of(lock(id, debit, hold.amount(), taken, call));
-        List<String> parties = AccountAccess.partiesOf(payer.asset(), payer.holder(), hold.payee(), call);
+        List<String> parties = AccountAccess.partiesOf(/* withAll= */ true, payer.holder(), hold.payee(), call);
         add(
                 id,
                 new Escrow(
-                        payer.holder(), hold.payee(), coin, hold.reference(), Optional.empty(), payer.asset(), parties),
+                        payer.holder(),
+                        hold.payee(),
+                        coin,
+                        hold.reference(),
+                        Optional.empty(),
+                        payer.asset(),
+                        call.client(),
+                        parties),
                 call);
         return new Money.Held(id, hold.amount());
     }
@@ -198,14 +208,16 @@ final class EscrowBook {
         if (!isIssuer(id, call)) {
             requireClient(id, escrow.payer, LedgerStatus.NOT_THE_PAYER, call);
             call.require(!hasExpired(escrow, call), LedgerStatus.DEADLINE_PASSED);
-            call.broadcast(new EscrowReleased(id, escrow.payer, escrow.payee, escrow.value(), escrow.asset));
         }
         // In an open group, the stored payee may have become the new key of a party since.
         ClientId payee = call.clientOf(ClientKey.of(escrow.payee));
-        // The payer has accepted this payment, so it bears the storage.
         return call.withoutQuota(
-                escrow.payer,
+                escrow.opener,
                 () -> coins.settle(call, posting -> {
+                    if (!isIssuer(id, call)) {
+                        call.broadcast(
+                                new EscrowReleased(id, escrow.payer, escrow.payee, escrow.value(), escrow.asset));
+                    }
                     close(id, posting, call);
                     escrow.coin.ifPresent(coin -> posting.pay(escrow.orderTo(payee), coin.value(), List.of(coin)));
                     return escrow.value();
@@ -239,6 +251,7 @@ final class EscrowBook {
                             escrow.reference,
                             escrow.deadline,
                             escrow.asset,
+                            escrow.opener,
                             escrow.parties));
             return hop.payment();
         });
@@ -280,13 +293,11 @@ final class EscrowBook {
         }
     }
 
-    List<EscrowState> page(EscrowsOf query, AccountAccess access) {
+    List<EscrowState> page(String asset, EscrowsOf query, AccountAccess access) {
         int issuer = query.serviceTag();
-        String asset = query.assetName();
         EscrowId after = new EscrowId(issuer, query.after());
-        return page(access.select(
+        return statesOf(access.select(
                 asset,
-                () -> escrows.withPrefix(issuer).after(after).keys(),
                 party -> byParty.withPrefix(asset, party, issuer)
                         .after(new ByParty(asset, party, after))
                         .keys()
@@ -304,14 +315,14 @@ final class EscrowBook {
 
     List<EscrowState> page(EscrowsOfAccount query) {
         MapRange<ByAccount, Done> all = byAccount.withPrefix(query.account(), query.assetName(), query.side());
-        return page(query.after()
+        return statesOf(query.after()
                 .map(id -> all.after(new ByAccount(query.account(), query.assetName(), query.side(), id)))
                 .orElse(all)
                 .keys()
                 .map(ByAccount::id));
     }
 
-    private List<EscrowState> page(Stream<EscrowId> ids) {
+    private List<EscrowState> statesOf(Stream<EscrowId> ids) {
         return ids.limit(LedgerQueries.PAGE_PAYMENTS)
                 .map(id -> find(id).orElseThrow())
                 .toList();

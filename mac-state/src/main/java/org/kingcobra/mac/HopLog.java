@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.Digest;
@@ -37,8 +38,13 @@ final class HopLog {
     /**
      * @param parties those under which {@link #byParty} lists the hop
      * @param keptValue only a coin of a higher value counts as signed away
+     * @param previousOfFirst in a hop of a further asset, the number of the last payment of the first asset before it
      */
-    private record Stored(Hop hop, List<String> parties, long keptValue) {
+    private record Stored(Hop hop, List<String> parties, long keptValue, long previousOfFirst) {
+        boolean isOfFirst() {
+            return hop.payment().asset().equals(Asset.FIRST);
+        }
+
         List<CoinAt> signedCoins() {
             return hop.sources().stream()
                     .map(Hop.Source::coin)
@@ -52,7 +58,7 @@ final class HopLog {
 
     private record CoinAt(long serial, long hop) {}
 
-    private record Newest(long number, Instant time) {}
+    private record Newest(long number, Instant time, long numberOfFirst) {}
 
     private record Removal(Optional<TimerId> timer) {}
 
@@ -60,7 +66,9 @@ final class HopLog {
 
     private final GroupSetting<Duration> retention;
     private final ServiceMap<Long, Stored> hops;
+    /** Under all parties, it has a payment of the first asset only after one of another. That saves most payments a write. */
     private final ServiceMap<ByParty, Done> byParty;
+
     /** The payment by which a holder has signed a coin away. A reaped coin no longer leads there. */
     private final ServiceMap<CoinAt, Long> signedAway;
 
@@ -77,7 +85,7 @@ final class HopLog {
         hops = service.map("payments", Long.class, Stored.class);
         byParty = service.map("payments.parties", ByParty.class, Done.class);
         signedAway = service.map("payments.coins", CoinAt.class, Long.class);
-        newest = service.cell("payments.newest", Newest.class, new Newest(0, Instant.EPOCH));
+        newest = service.cell("payments.newest", Newest.class, new Newest(0, Instant.EPOCH, 0));
         removal = service.cell("payments.removal", Removal.class, new Removal(Optional.empty()));
         service.timer(RemoveExpiredPayments.class, this::removeExpired);
         service.on(ChangeSetting.ActiveSetting.class, (changed, call) -> scheduleRemoval(call));
@@ -94,12 +102,18 @@ final class HopLog {
 
     void append(Hop hop, long keptValue, Invocation call) {
         Payment payment = hop.payment();
+        Newest last = newest.get();
+        boolean isOfFirst = payment.asset().equals(Asset.FIRST);
+        boolean continuesFirst = isOfFirst && last.number == last.numberOfFirst;
         Stored stored = new Stored(
-                hop, AccountAccess.partiesOf(payment.asset(), payment.from(), payment.receiver(), call), keptValue);
+                hop,
+                AccountAccess.partiesOf(!continuesFirst, payment.from(), payment.receiver(), call),
+                keptValue,
+                isOfFirst ? 0 : last.numberOfFirst);
         hops.put(payment.number(), stored);
         stored.parties.forEach(party -> byParty.put(new ByParty(payment.asset(), party, payment.number()), Done.DONE));
         stored.signedCoins().forEach(coin -> signedAway.put(coin, payment.number()));
-        newest.set(new Newest(payment.number(), payment.time()));
+        newest.set(new Newest(payment.number(), payment.time(), isOfFirst ? payment.number() : last.numberOfFirst));
         if (hops.size() == 1) {
             scheduleRemoval(call);
         }
@@ -163,6 +177,24 @@ final class HopLog {
     }
 
     Stream<Long> numbersAfter(String asset, String party, long number) {
+        if (!asset.equals(Asset.FIRST) || !party.equals(AccountAccess.ALL)) {
+            return indexedAfter(asset, party, number);
+        }
+        return walk(
+                number,
+                from -> hops.after(from)
+                        .first()
+                        .flatMap(next -> next.getValue().isOfFirst()
+                                ? Optional.of(next.getKey())
+                                : indexedAfter(asset, party, from).findFirst()));
+    }
+
+    private static Stream<Long> walk(long start, Function<Long, Optional<Long>> step) {
+        return Stream.iterate(step.apply(start), Optional::isPresent, last -> last.flatMap(step))
+                .map(Optional::orElseThrow);
+    }
+
+    private Stream<Long> indexedAfter(String asset, String party, long number) {
         return byParty.withPrefix(asset, party)
                 .after(new ByParty(asset, party, number))
                 .keys()
@@ -170,11 +202,17 @@ final class HopLog {
     }
 
     /** The numbers of the stored payments, newest first. */
-    Stream<Long> numbersBefore(long number) {
-        return hops.before(number).reversed().keys();
-    }
-
     Stream<Long> numbersBefore(String asset, String party, long number) {
+        if (asset.equals(Asset.FIRST) && party.equals(AccountAccess.ALL)) {
+            return walk(
+                    number,
+                    from -> hops.before(from)
+                            .last()
+                            .map(last -> last.getValue().isOfFirst()
+                                    ? last.getKey()
+                                    : Long.valueOf(last.getValue().previousOfFirst))
+                            .filter(hops::contains));
+        }
         return byParty.withPrefix(asset, party)
                 .before(new ByParty(asset, party, number))
                 .reversed()

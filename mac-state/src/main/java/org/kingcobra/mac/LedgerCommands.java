@@ -22,7 +22,7 @@ public final class LedgerCommands {
 
     /**
      * Defines an asset. That is up to the {@linkplain LedgerConfiguration#mint ledger's administrator}, which in a deployed group means a
-     * vote. A party's own key needs no vote for a name that begins with the party's name and a colon.
+     * vote. A party's own key needs no vote for a name that begins with the party's name and a colon, if the issuer is one of its clients or a service.
      *
      * @param name as in {@link Asset}
      * @param issuer the client or service account that mints, freezes and reads the asset
@@ -69,7 +69,8 @@ public final class LedgerCommands {
     }
 
     /**
-     * Replaces an asset's issuer or cap. Those who may {@linkplain DefineAsset define} its name may send this. Grants and freezes stay.
+     * Replaces an asset's issuer or cap. The ledger's administrator may send this. So may the party that could {@linkplain DefineAsset define}
+     * the changed asset, while the issuer is one of its clients. Grants and freezes stay.
      *
      * @param name the asset's name
      * @param issuer empty to keep the issuer

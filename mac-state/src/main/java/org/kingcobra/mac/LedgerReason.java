@@ -36,7 +36,7 @@ enum LedgerReason implements Reason {
     OTHER_ASSET("coin {0} is not of the asset {1}: name the coin's asset, and use one asset in a request"),
     ISSUER_ONLY("only the issuer of {0} may send this: LookUpAsset shows that issuer"),
     ADMINISTRATOR_ONLY(
-            "only the ledger's administrator may send this, or a party's own key for an asset named PARTY:NAME"),
+            "only the ledger's administrator may send this, or a party's own key for an asset named PARTY:NAME whose issuer is its client"),
     CAP_IS_A_SETTING("change the cap of the first asset with kingcobra govern set supplyCap=N"),
     FREEZE_FIRST(
             "only a service with a grant pays for another account, or the issuer after it has frozen that account"),

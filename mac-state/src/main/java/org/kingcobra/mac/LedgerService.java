@@ -222,13 +222,9 @@ public final class LedgerService implements StakeRegistry {
         guard(service, RecentPayments.class, this::recent);
         guard(service, HopsAfter.class, this::hopPage);
         guard(service, EscrowsOf.class, (query, access) -> {
-            String asset = assets.nameOf(query);
-            List<EscrowState> examined = escrows.page(query, access);
+            List<EscrowState> examined = escrows.page(assets.nameOf(query), query, access);
             return new EscrowPage(
-                    examined.stream()
-                            .filter(escrow -> escrow.asset().equals(asset) && access.allows(escrow))
-                            .map(access::show)
-                            .toList(),
+                    examined.stream().filter(access::allows).map(access::show).toList(),
                     lastIfFull(examined).map(escrow -> escrow.id().number()));
         });
         guard(service, EscrowsOfAccount.class, (query, access) -> {
@@ -250,8 +246,8 @@ public final class LedgerService implements StakeRegistry {
         return examined.stream().skip(LedgerQueries.PAGE_PAYMENTS - 1).findFirst();
     }
 
-    private static Stream<Hop> visible(List<Hop> examined, String asset, AccountAccess access) {
-        return examined.stream().filter(hop -> hop.payment().asset().equals(asset) && access.allows(hop.payment()));
+    private static Stream<Hop> visible(List<Hop> examined, AccountAccess access) {
+        return examined.stream().filter(hop -> access.allows(hop.payment()));
     }
 
     private HopPage hopPage(HopsAfter query, AccountAccess access) {
@@ -259,11 +255,10 @@ public final class LedgerService implements StakeRegistry {
         long after = query.payment();
         List<Hop> examined = page(access.select(
                 asset,
-                () -> hops.numbersAfter(after),
                 party -> hops.numbersAfter(asset, party, after),
                 account -> statements.numbersAfter(account, after, hops)));
         return new HopPage(
-                visible(examined, asset, access).map(access::show).toList(),
+                visible(examined, access).map(access::show).toList(),
                 lastIfFull(examined).map(hop -> hop.payment().number()));
     }
 
@@ -273,15 +268,10 @@ public final class LedgerService implements StakeRegistry {
         Function<AccountKey, Stream<Long>> ofAccount = account -> statements.numbersBefore(account, before, hops);
         List<Hop> examined = page(query.account()
                 .map(holder -> ofAccount.apply(access.require(holder, query)))
-                .orElseGet(() -> access.select(
-                        asset,
-                        () -> hops.numbersBefore(before),
-                        party -> hops.numbersBefore(asset, party, before),
-                        ofAccount)));
+                .orElseGet(() -> access.select(asset, party -> hops.numbersBefore(asset, party, before), ofAccount)));
+
         return new PaymentPage(
-                visible(examined, asset, access)
-                        .map(hop -> access.show(hop.payment()))
-                        .toList(),
+                visible(examined, access).map(hop -> access.show(hop.payment())).toList(),
                 lastIfFull(examined).map(hop -> hop.payment().number()));
     }
 

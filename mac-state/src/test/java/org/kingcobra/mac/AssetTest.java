@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.admin.ClientRequests.StorageOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -61,6 +62,7 @@ import org.kingcobra.mac.Money.Pay;
 import org.kingcobra.mac.Money.PayCoins;
 import org.kingcobra.mac.Money.PayFor;
 import org.kingcobra.mac.Money.Payout;
+import org.kingcobra.mac.Money.Release;
 
 /** The party Alice issues euros with the key Desk, and the party Bob certificates. Carol is a client of Alice, and Eve of Bob. */
 class AssetTest {
@@ -225,7 +227,9 @@ class AssetTest {
                 .is(CoreStatus.APPROVAL_RECORDED));
         cast.refused(CoreStatus.NOT_THE_AUTHORITY, EVE, new DefineAsset("bob:rice", EVE.id()));
         cast.refused(LedgerStatus.ASSET_EXISTS, BOB, new DefineAsset(GO, EVE.id()));
-        cast.refused(LedgerStatus.PAYEE_UNKNOWN, BOB, new DefineAsset("bob:rice", Cast.key(1)));
+        cast.refused(LedgerStatus.PAYEE_UNKNOWN, BOB, new DefineAsset("bob:rice", Money.account(SHOP + 1)));
+        assertTrue(
+                cast.harness.execute(BOB, new DefineAsset("bob:EUR", DESK.id())).is(CoreStatus.APPROVAL_RECORDED));
         ChangeAsset toEve = new ChangeAsset(EUR, Optional.of(EVE.id()), Optional.empty());
         cast.refused(CoreStatus.NOT_THE_AUTHORITY, DESK, toEve);
 
@@ -296,5 +300,56 @@ class AssetTest {
             cast.call(BOB, new MintAmount(1, CAROL.id()).in("bob:dust" + i));
         }
         assertTrue(steps.getAsLong() <= alone * 1.2);
+    }
+
+    @Test
+    void aPartyCannotUndoAVoteOnItsAsset() {
+        cast.harness
+                .govern(new ChangeAsset(GO, Optional.of(DESK.id()), Optional.empty()))
+                .orThrow();
+        assertTrue(cast.harness
+                .execute(BOB, new ChangeAsset(GO, Optional.of(BOB.id()), Optional.empty()))
+                .is(CoreStatus.APPROVAL_RECORDED));
+    }
+
+    @Test
+    void aGrantedServiceCannotFillAHoldersQuota() {
+        cast.done(BOB, new Grant(SHOP, true).in(GO));
+        cast.done(BOB, new MintAmount(9, CAROL.id()).in(GO));
+        StorageOf storage = new StorageOf(List.of(CAROL.id()));
+        Object before = cast.call(CAROL, storage);
+        cast.viaShop(
+                EVE,
+                new Release(cast.viaShop(EVE, new HoldFor(CAROL.id(), new Hold(EVE.id(), 1).in(GO)))
+                        .escrow()));
+        assertEquals(before, cast.call(CAROL, storage));
+    }
+
+    @Test
+    void aFloodOfAnotherAssetDoesNotBuryTheListsOfTheFirst() {
+        List<Long> numbers = new ArrayList<>(List.of(1L));
+        for (int i = 0; i < 2; i++) {
+            cast.repeat(BOB, LedgerQueries.PAGE_PAYMENTS, (call, n) -> {
+                call.call(new MintAmount(1, BOB.id()).in(GO));
+                call.call(new Hold(EVE.id(), 1).in(GO));
+            });
+            numbers.add(cast.done(CAROL, new Pay(EVE.id(), 1)).number());
+            numbers.add(cast.done(CAROL, new Pay(EVE.id(), 1)).number());
+        }
+        cast.viaShop(EVE, new Hold(CAROL.id(), 1));
+        cast.done(BOB, new MintAmount(1, BOB.id()).in(GO));
+
+        assertEquals(
+                numbers,
+                Lists.transform(
+                        cast.viaShop(EVE, new HopsAfter(0)).hops(),
+                        hop -> hop.payment().number()));
+        assertEquals(
+                Lists.reverse(numbers),
+                Lists.transform(
+                        cast.viaShop(EVE, new RecentPayments(Optional.empty(), 0))
+                                .payments(),
+                        Payment::number));
+        assertEquals(1, cast.viaShop(EVE, new EscrowsOf(SHOP, 0)).escrows().size());
     }
 }

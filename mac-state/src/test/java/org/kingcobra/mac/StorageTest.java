@@ -24,14 +24,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
 import org.kingcobra.bft.admin.ClientRequests.StorageOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Cast.Run;
 import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
@@ -200,5 +205,50 @@ class StorageTest {
                     .is(CoreStatus.RECONFIGURATION_REFUSED));
         }
         assertFalse(cast.call(CAROL, new StatementOf(CAROL.id(), 0)).hasGap());
+    }
+
+    @Test
+    void aCustomerCannotSkipPeriodicBillsByFillingItsQuota() {
+        cast.setRetention("10h").orThrow();
+        Run bill = cast.script(call -> call.call(new Pay(CAROL.id(), 1)));
+        cast.done(BOB, cast.script(call -> call.every(HOUR, bill)));
+        fillQuota(i -> new Pay(BOB.id(), 1));
+        cast.harness.advance(Duration.ofHours(9));
+        assertTrue(cast.ledger().balance(CAROL.id()) < 2);
+
+        cast.harness.advance(Duration.ofHours(6));
+
+        assertEquals(15, cast.ledger().balance(CAROL.id()));
+    }
+
+    @Test
+    void aRecurringTimerSettlesFarBeyondItsCustomersAllowance() {
+        new GroupAuthority(cast.harness.client(BOB)).permit(CAROL);
+        cast.fund(CAROL, 100);
+        EscrowId prepaid = cast.viaShop(CAROL, new Hold(ALICE.id(), 100)).escrow();
+        Run bill = cast.script(call -> call.call(new ReleasePart(prepaid, ALICE.id(), 1)));
+        cast.done(CAROL, cast.script(call -> call.every(HOUR, bill)));
+        cast.call(BOB, new SetAllowance(Optional.of(CAROL.id()), 1_024));
+
+        cast.harness.advance(Duration.ofHours(5));
+
+        assertEquals(10_005, cast.ledger().balance(ALICE.id()));
+    }
+
+    @Test
+    void theQuotaBindsTheListenersOfANewPaymentButNotThoseOfASettlement() {
+        ServiceHarness group = ServiceHarness.with(Ledger.mount(CONFIGURATION), Services.mount("journal", service -> {
+            service.capacity(1);
+            ServiceMap<Long, Long> amounts = service.map("amounts", Long.class, Long.class);
+            service.on(
+                    LedgerEvents.Sent.class,
+                    (sent, call) -> amounts.put(sent.line(), sent.payment().amount()));
+            return amounts;
+        }));
+        group.client(MINT).call(new MintAmount(9, BOB.id()));
+        Client bob = group.client(BOB);
+        EscrowId own = bob.call(new OpenEscrow(ALICE.id(), 7, DEADLINE)).escrow();
+        assertTrue(bob.submit(new Pay(ALICE.id(), 1)).join().is(CoreStatus.STORAGE_QUOTA_EXHAUSTED));
+        assertEquals(7, bob.call(new Release(own)));
     }
 }

@@ -148,6 +148,7 @@ public final class StorageQuota {
                     holder,
                     new Growth(oldAccount == account ? added : bytesAfter, keepsParty ? added : bytesAfter, added));
         }
+        work.noteGrowth();
         long keptBytes = oldAccount == account ? bytesBefore : 0;
         if (oldAccount != account) {
             usage.book(oldAccount, part, -bytesBefore);
@@ -263,7 +264,7 @@ public final class StorageQuota {
     /**
      * Runs a recurring timer of a client. No write of a timer is refused, so it could otherwise fill the share of a customer's party.
      *
-     * @return a refusal if the run has added bytes to a client that is far beyond its allowance. The caller must then undo the run
+     * @return a refusal if the run has added bytes to a client that is far beyond its allowance, and not only by settlements. The caller must then undo the run
      */
     public Reply boundRecurring(ClientId client, Supplier<Reply> run) {
         Holder holder = group.holderOf(client);
@@ -271,9 +272,10 @@ public final class StorageQuota {
             return run.get();
         }
         long before = usage.row(StorageUsage.of(client)).bytes();
+        long growths = work.growths();
         Reply reply = run.get();
         long after = usage.row(StorageUsage.of(client)).bytes();
-        return after > before && after / ALLOWANCES_OF_TIMERS > holder.allowanceBytes()
+        return after > before && work.growths() != growths && after / ALLOWANCES_OF_TIMERS > holder.allowanceBytes()
                 ? Reply.refused(
                         CoreStatus.STORAGE_QUOTA_EXHAUSTED, CoreReason.ALLOWANCE_FULL.with(holder.allowanceBytes()))
                 : reply;

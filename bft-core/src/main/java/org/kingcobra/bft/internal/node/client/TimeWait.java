@@ -18,10 +18,13 @@ public final class TimeWait {
     /** The last try has this much of the timeout, so that its caller gets the refusal and not a timeout. */
     private static final long LAST_TRY_MICROS = 1_000_000;
 
+    /** A portal's signatures would expire during a longer wait. */
+    private static final long AHEAD_MICROS_MAX = 60_000_000;
+
     private TimeWait() {}
 
     /**
-     * The pause before the next try; empty if the reply is final, or its time cannot come within the timeout.
+     * The pause before the next try; empty if the reply is final, or its time cannot come within the timeout and a minute.
      *
      * @param agreedMicros the latest agreed time that the client knows
      * @param leftMicros the rest of the call's timeout
@@ -33,7 +36,7 @@ public final class TimeWait {
         try {
             long aheadMicros = Math.max(0, EpochMicros.of(Instant.parse(reply.text()))) - agreedMicros;
             long pauseMicros = Longs.constrainToRange(aheadMicros, PAUSE_MICROS_MIN, PAUSE_MICROS_MAX);
-            return Math.max(aheadMicros, pauseMicros) <= leftMicros - LAST_TRY_MICROS
+            return Math.max(aheadMicros, pauseMicros) <= Math.min(AHEAD_MICROS_MAX, leftMicros - LAST_TRY_MICROS)
                     ? OptionalLong.of(pauseMicros)
                     : OptionalLong.empty();
         } catch (DateTimeException e) {

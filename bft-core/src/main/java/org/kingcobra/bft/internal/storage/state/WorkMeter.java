@@ -17,6 +17,7 @@ public final class WorkMeter {
     private long stepsLeft = Long.MAX_VALUE;
     private long stepsMax = Long.MAX_VALUE;
     private long starts;
+    private long unsettledGrowths;
     private boolean exhausted;
     private Optional<Payer> payer = Optional.empty();
 
@@ -79,6 +80,16 @@ public final class WorkMeter {
     /** A number that is constant within a command. It differs between replicas, so it may only be compared with itself. */
     public long command() {
         return starts;
+    }
+
+    /** Notes that an entry has grown, unless that settles an obligation. */
+    public void noteGrowth() {
+        unsettledGrowths += payer.filter(Payer::isSettling).isPresent() ? 0 : 1;
+    }
+
+    /** A number that changes with each such growth. It differs between replicas, so it may only be compared with itself. */
+    public long growths() {
+        return unsettledGrowths;
     }
 
     /** Whether the command has asked for more steps than were left, even if the service caught the exception. */

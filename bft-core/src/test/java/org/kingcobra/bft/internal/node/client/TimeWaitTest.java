@@ -18,6 +18,7 @@ class TimeWaitTest {
         "1970-01-01T00:01:00Z, 1, -1",
         "+1000000000-01-01T00:00:00Z, 30, -1",
         "-1000000000-01-01T00:00:00Z, 30, 100000",
+        "1970-01-01T00:03:00Z, 300, -1",
         "soon, 30, -1"
     })
     void aClientWaitsOnlyForATimeThatComesWithinItsTimeout(String time, long leftSeconds, long pauseMicros) {
