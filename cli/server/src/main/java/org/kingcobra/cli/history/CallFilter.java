@@ -10,13 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.MatchResult;
-import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
@@ -31,7 +28,7 @@ final class CallFilter {
             paramLabel = "KEY",
             description = "list only the commands of this key: a name in the key folder, or its first hexadecimal"
                     + " digits. A replay covers all keys of its client and their replacements. It adds the client's timers, and"
-                    + " the lines with an event about the client, such as a payment to it. Repeatable")
+                    + " the lines with an event or a nested call about the client, such as a payment to it. Repeatable")
     private List<String> keys = new ArrayList<>();
 
     @Option(
@@ -172,26 +169,9 @@ final class CallFilter {
                     || isSender;
         }
 
-        /** Whether an event's subject names a wanted client. */
-        boolean isSubjectIn(List<ServiceEffect> effects) {
-            return effects.stream().flatMap(Selection::subjects).anyMatch(clients);
-        }
-
-        /** Whether the subjects of an effect's events name some clients, and no wanted one. */
-        boolean concernsOnlyOthers(ServiceEffect effect) {
-            return subjects(effect).findAny().isPresent() && subjects(effect).noneMatch(clients);
-        }
-
-        private static Stream<String> subjects(ServiceEffect effect) {
-            if (effect instanceof ServiceEffect.Event event) {
-                return ListedLine.CLIENT
-                        .matcher(CallDecoder.subjectOf(event))
-                        .results()
-                        .map(MatchResult::group);
-            }
-            return effect instanceof ServiceEffect.Call call
-                    ? call.effects().stream().flatMap(Selection::subjects)
-                    : Stream.empty();
+        /** Whether a client's id, in hexadecimal, is among the wanted ones. */
+        boolean wants(String client) {
+            return clients.test(client);
         }
     }
 

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
@@ -65,7 +67,7 @@ final class Listing {
         if (wanted.admits(call.signed().caller(), call.time())
                 && (wanted.showsCore() || call.kind() != AuditedCall.Kind.CORE || !effects.isEmpty())) {
             boolean isOwn = wanted.isOwn(call, state.orElseThrow());
-            if (isOwn || wanted.isSubjectIn(effects)) {
+            if (isOwn || concernsWanted(effects)) {
                 select(decoder.show(call), effects, isOwn).ifPresent(this::printAfterIdleRuns);
             }
         }
@@ -76,7 +78,7 @@ final class Listing {
         boolean isOwn = wanted.isOwn(run.client());
         if (!wanted.admits(owner, AuditedCall.instant(run.timeMicros()))
                 || (isIdle && run.work() instanceof DueWork.Migration && !wanted.showsCore())
-                || (!isOwn && !wanted.isSubjectIn(run.effects()))) {
+                || (!isOwn && !concernsWanted(run.effects()))) {
             return;
         }
         select(decoder.show(batch, run, owner), run.effects(), isOwn).ifPresent(line -> {
@@ -94,10 +96,27 @@ final class Listing {
     /** Another client's line shows only what concerns the wanted ones, because one run may bill a thousand clients. */
     private Optional<ListedLine> select(ListedLine.Cause cause, List<ServiceEffect> effects, boolean isOwn) {
         List<ServiceEffect> kept = effects.stream()
-                .filter(each -> isOwn || !wanted.concernsOnlyOthers(each))
+                .filter(each -> isOwn
+                        || concernsWanted(List.of(each))
+                        || clientsOf(each).findAny().isEmpty())
                 .toList();
         return Optional.of(new ListedLine(cause, decoder.show(kept), effects.size() - kept.size()))
                 .filter(line -> line.types().anyMatch(wanted::admitsType));
+    }
+
+    private boolean concernsWanted(List<ServiceEffect> effects) {
+        return effects.stream().flatMap(this::clientsOf).anyMatch(wanted::wants);
+    }
+
+    /** The clients in the subjects of an effect's events. A call without events, such as a hold, concerns those in its request. */
+    private Stream<String> clientsOf(ServiceEffect effect) {
+        if (effect instanceof ServiceEffect.Call call && !call.effects().isEmpty()) {
+            return call.effects().stream().flatMap(this::clientsOf);
+        }
+        Stream<String> texts = effect instanceof ServiceEffect.Event event
+                ? Stream.of(CallDecoder.subjectOf(event))
+                : decoder.show(List.of(effect)).stream().map(ListedLine.ShownEffect::json);
+        return texts.flatMap(text -> ListedLine.CLIENT.matcher(text).results()).map(MatchResult::group);
     }
 
     private void printAfterIdleRuns(ListedLine line) {

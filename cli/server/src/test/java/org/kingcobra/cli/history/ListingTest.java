@@ -95,7 +95,9 @@ class ListingTest {
         service.event(Credited.class);
         service.query(Limit.class, query -> 100);
         service.action(Credit.class, (credit, call) -> {
-            call.publish(credit.to().toHex(), new Credited(credit.amount()));
+            if (credit.amount() > 0) {
+                call.publish(credit.to().toHex(), new Credited(credit.amount()));
+            }
             call.require(credit.amount() <= call.call(new Limit()), Reason.TOO_MUCH);
             totals.put(credit.to(), totals.getOrDefault(credit.to(), 0) + credit.amount());
         });
@@ -233,6 +235,18 @@ class ListingTest {
                 list("--key=bob"));
         assertEquals(2, list(ListedLine::json, "--type=Credited").size());
         assertEquals(List.of(), list("--key=bob", "--since=2000-01-01"));
+    }
+
+    @Test
+    void aKeyFindsACallWithoutEventsInTheTimerOfAnotherClient() throws UsageException {
+        harness.advance(Duration.ofSeconds(1));
+        schedule(order(Ending.SUCCEED, new Credit(CAROL, 0), new Credit(BOB, 0)));
+        List<String> calls = list("--key=bob").stream()
+                .flatMap(String::lines)
+                .filter(line -> line.contains("club calls"))
+                .toList();
+        assertEquals(1, calls.size());
+        assertTrue(calls.get(0).contains("bob"), calls::toString);
     }
 
     @Test
