@@ -35,6 +35,7 @@ import org.kingcobra.bft.time.EventNetService;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.exchange.StockExchange;
@@ -66,6 +67,8 @@ public final class StandardServices {
 
     /** The chosen services, with commas between them. It is absent in a group that runs all of them, or none. */
     private static final String CHOICE = "standardServices";
+    /** The asset of the market and the court. It is absent for the first. */
+    private static final String MARKET_ASSET = "marketAsset";
 
     /** In the order of their tags. */
     private enum Standard {
@@ -96,8 +99,8 @@ public final class StandardServices {
                     yield Ledger.mount(grantsMarket ? ledger.withGrant(MarketService.TAG) : ledger);
                 }
                 case FUSION -> FusionService.MOUNT;
-                case MARKET -> MarketService.mount(authority);
-                case COURT -> Court.mount(courtRules(settings, authority));
+                case MARKET -> MarketService.mount(authority, marketAsset(settings));
+                case COURT -> Court.mount(courtRules(settings, authority).withAsset(marketAsset(settings)));
                 case EXCHANGE -> StockExchange.mount(authority);
                 case EVENTNET -> EventNetService.mount();
             };
@@ -223,7 +226,7 @@ public final class StandardServices {
 
     /**
      * The same with services that were added later. The ledger's configuration never changes, so it has a grant only for a market that
-     * the group has had from its start. The court needs none.
+     * the group has had from its start. The court needs none, and only its issuer can give a grant in a further asset.
      */
     static List<Mount> mounts(Map<String, String> initial, String added) throws UsageException {
         Map<String, String> settings = added.equals("none") ? initial : extend(initial, added);
@@ -240,17 +243,28 @@ public final class StandardServices {
     }
 
     private static boolean hasInitialGrant(Map<String, String> initial) throws UsageException {
-        return chosen(initial).contains(Standard.MARKET);
+        return chosen(initial).contains(Standard.MARKET) && marketAsset(initial).equals(Asset.FIRST);
+    }
+
+    private static String marketAsset(Map<String, String> settings) throws UsageException {
+        return settings.containsKey(MARKET_ASSET)
+                ? setting(settings, MARKET_ASSET, name -> new Asset(name, ClientId.AUTHORITY, 0, 1).name())
+                : Asset.FIRST;
     }
 
     /** Advice for a group whose market starts without a grant. */
     static Optional<String> missingGrant(Map<String, String> initial, String added) throws UsageException {
-        return hasInitialGrant(initial)
-                        || !Sets.union(chosen(initial), parse(added)).contains(Standard.MARKET)
-                ? Optional.empty()
-                : Optional.of("the market refuses orders until it has a grant. If it has none yet, vote for one:"
-                        + " kingcobra govern propose mac.Grant '{\"serviceTag\":" + MarketService.TAG
-                        + ",\"isGranted\":true}'");
+        if (hasInitialGrant(initial)
+                || !Sets.union(chosen(initial), parse(added)).contains(Standard.MARKET)) {
+            return Optional.empty();
+        }
+        String asset = marketAsset(initial);
+        return Optional.of("the market refuses orders until it has a grant. If it has none yet, "
+                + (asset.equals(Asset.FIRST)
+                        ? "vote for one: kingcobra govern propose mac.Grant '{\"serviceTag\":" + MarketService.TAG
+                                + ",\"isGranted\":true}'"
+                        : "the issuer must run: kingcobra client --as ISSUER in " + asset + " grant "
+                                + MarketService.TAG));
     }
 
     private static LedgerConfiguration ledgerConfiguration(Map<String, String> settings, ClientId authority)
@@ -292,7 +306,10 @@ public final class StandardServices {
     private static Set<String> ownNames(Map<String, String> settings) {
         return Sets.filter(
                 settings.keySet(),
-                name -> !name.contains(".") && !name.equals(CHOICE) && !name.equals(IdempotencyService.BUDGET_SETTING));
+                name -> !name.contains(".")
+                        && !name.equals(CHOICE)
+                        && !name.equals(MARKET_ASSET)
+                        && !name.equals(IdempotencyService.BUDGET_SETTING));
     }
 
     /** The ledger of a stored group, if it has one. */

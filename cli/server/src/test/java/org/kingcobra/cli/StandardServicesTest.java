@@ -1,6 +1,7 @@
 package org.kingcobra.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.CourtService;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.market.MarketService;
 
@@ -37,6 +39,21 @@ class StandardServicesTest {
         assertTrue(StandardServices.missingGrant(initial("ledger"), "ledger,market")
                 .orElseThrow()
                 .contains("mac.Grant '{\"serviceTag\":4,"));
+    }
+
+    @Test
+    void oneSettingNamesTheAssetOfMarketAndCourt() throws UsageException {
+        Map<String, String> settings = new HashMap<>(initial("ledger,market,court"));
+        settings.put("marketAsset", "EUR");
+        ServiceHarness harness =
+                ServiceHarness.with(StandardServices.mounts(settings).toArray(Mount[]::new));
+        assertEquals("EUR", harness.service(MarketService.class).asset());
+        assertEquals("EUR", harness.service(CourtService.class).asset());
+        assertEquals(
+                List.of(), harness.service(LedgerService.class).configuration().grants());
+        assertTrue(StandardServices.missingGrant(settings, "none").orElseThrow().endsWith("in EUR grant 4"));
+        settings.put("marketAsset", "E U");
+        assertThrows(UsageException.class, () -> StandardServices.mounts(settings));
     }
 
     private static Map<String, String> initial(String choice) throws UsageException {
