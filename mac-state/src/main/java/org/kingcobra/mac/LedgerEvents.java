@@ -56,7 +56,9 @@ public final class LedgerEvents {
     static Optional<ClientId> accountOf(String subject) {
         int colon = subject.indexOf(':');
         String id = colon < 0 ? subject : subject.substring(0, colon);
-        return id.length() == 2 * ClientId.BYTES
+        // No event has the first asset after its colon, so a reader of that subject would wait in vain.
+        return !subject.equals(id + ":" + Asset.FIRST)
+                        && id.length() == 2 * ClientId.BYTES
                         && BaseEncoding.base16().lowerCase().canDecode(id)
                 ? Optional.of(new ClientId(ByteString.fromHex(id)))
                 : Optional.empty();

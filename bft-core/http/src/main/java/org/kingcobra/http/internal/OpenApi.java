@@ -214,7 +214,11 @@ public final class OpenApi {
         return List.of(
                 parameter(HttpApi.SUBJECT, "query", false, TEXT),
                 parameter(HttpApi.SUBJECTS, "query", false, TEXT),
-                parameter(HttpApi.KEY, "query", false, describedText("In place of a subject that is a key: its name.")),
+                parameter(
+                        HttpApi.KEY,
+                        "query",
+                        false,
+                        describedText("In place of a subject that begins with a key: its name, as in bob or bob:EUR.")),
                 parameter(HttpApi.AFTER, "query", false, position),
                 parameter(HttpApi.LAST_EVENT_ID, "header", false, position));
     }

@@ -58,9 +58,12 @@ public final class Notes {
         service.governed().command(Censor.class, (censor, call) -> true);
         service.event(Note.class, (party, reader) -> reader.isOf(party));
         service.query(MayView.class, (query, reader) -> reader.mayView(query.client()));
-        service.event(Whispered.class, (client, reader) -> reader.mayView(new ClientId(ByteString.fromHex(client))));
+        service.event(
+                Whispered.class,
+                (subject, reader) -> reader.mayView(new ClientId(ByteString.fromHex(subject.replace(":echo", "")))));
         service.command(Whisper.class, (whisper, call) -> {
             call.publish(call.client().toHex(), new Whispered(whisper.text()));
+            call.publish(call.client().toHex() + ":echo", new Whispered("an echo"));
             return true;
         });
         service.command(Wrap.class, (wrap, call) -> {

@@ -271,6 +271,18 @@ class RelayIT {
         try (HttpGateway gateway =
                 HttpGateway.builder("127.0.0.1", 0).group(group.config).start(group.connect(next))) {
             assertResponse(200, "true", get(gateway.url() + "/notes/MayView?client=ada"));
+
+            assertTrue(
+                    relayed(signed(next, command(new Notes.Whisper("hello")))).isDone());
+            URI echoes = URI.create(gateway.url() + "/notes/events/Whispered?key=ada:echo&after=oldest");
+            try (Stream<String> lines = http.sendAsync(
+                            HttpRequest.newBuilder(echoes).build(), HttpResponse.BodyHandlers.ofLines())
+                    .join()
+                    .body()) {
+                assertEquals(
+                        Optional.of("data: {\"text\":\"an echo\"}"),
+                        lines.filter(line -> line.contains("\"text\"")).findFirst());
+            }
         }
     }
 

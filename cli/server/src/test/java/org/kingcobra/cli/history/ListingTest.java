@@ -40,6 +40,9 @@ import picocli.CommandLine;
 
 /** A harness orders the batches in virtual time, and a second executor replays them. */
 class ListingTest {
+    /** A credit of this amount has a subject like those of the ledger's further assets. */
+    private static final int EUROS = 77;
+
     private static final ClientId ALICE = ServiceHarness.identity("alice").id();
     private static final ClientId BOB = ServiceHarness.identity("bob").id();
     private static final ClientId CAROL = ServiceHarness.identity("carol").id();
@@ -95,7 +98,7 @@ class ListingTest {
         service.event(Credited.class);
         service.query(Limit.class, query -> 100);
         service.action(Credit.class, (credit, call) -> {
-            call.publish(credit.to().toHex(), new Credited(credit.amount()));
+            call.publish(credit.to().toHex() + (credit.amount() == EUROS ? ":EUR" : ""), new Credited(credit.amount()));
             call.require(credit.amount() <= call.call(new Limit()), Reason.TOO_MUCH);
             totals.put(credit.to(), totals.getOrDefault(credit.to(), 0) + credit.amount());
         });
@@ -217,6 +220,13 @@ class ListingTest {
                         "alice timer of club: Charge .* -> SERVICE_FAILED \"java.lang.IllegalStateException\""),
                 list("--type=Order", "--type=Charge"));
         assertEquals(List.of(), list("--key=bob"));
+    }
+
+    @Test
+    void aKeyFindsASubjectThatNamesAnAssetAfterItsClient() throws UsageException {
+        alice.call(new Credit(BOB, EUROS));
+        assertLinesMatch(
+                List.of("alice Credit .*", "  bank publishes Credited about \"bob:EUR\" .*"), list("--key=bob"));
     }
 
     @Test
