@@ -177,8 +177,9 @@ public final class ConsolePage {
                                 .map(state -> new TreeSection(state, names).section()),
                         snapshot.money()
                                 .filter(money -> money.supply().minted() > 0
+                                        || money.assets().size() > 1
                                         || !money.supply().isConserved())
-                                .map(money -> new MoneySection(names).section(money)),
+                                .map(money -> new MoneySection(names, names.amounts()).section(money)),
                         court.flatMap(state -> new AdviceSection(state, names).section()))
                 .flatMap(Optional::stream);
     }

@@ -96,7 +96,8 @@ public final class ConsoleReader {
                                 supply,
                                 client.call(new RecentPayments(Optional.empty(), 0))
                                         .payments(),
-                                hasPartialView(client))),
+                                hasPartialView(client),
+                                AssetPages.sample(client, supply))),
                 Optional.empty(),
                 readShares(client));
     }

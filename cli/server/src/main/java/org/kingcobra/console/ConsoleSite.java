@@ -9,11 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.CoinId;
 
 /**
  * The live pages of one snapshot, by their addresses. The overview shows the snapshot. Any other page takes names from it, and
- * sends at most four queries of its own, each with a bounded answer.
+ * sends at most four queries of its own, or six in a group of several assets, each with a bounded answer.
  */
 public final class ConsoleSite {
     private static final Pattern NUMBERED = Pattern.compile("/(coin|payment|case)/([1-9]\\d{0,17})");
@@ -73,12 +74,18 @@ public final class ConsoleSite {
 
     private Optional<Detail> detail(String path, Map<String, String> parameters) {
         Long before = Longs.tryParse(parameters.getOrDefault("before", "0"));
+        Optional<String> after = Optional.ofNullable(parameters.get("after"));
         Matcher key = KEY.matcher(path);
         Matcher numbered = NUMBERED.matcher(path);
         if (before == null || before < 0) {
             return Optional.empty();
         } else if (key.matches()) {
-            return Optional.of(new KeyPage(client, snapshot, names).read(KeyNames.parse(key.group(1)), before));
+            return new KeyPage(client, snapshot, names)
+                    .read(KeyNames.parse(key.group(1)), parameters.getOrDefault("asset", Asset.FIRST), before, after);
+        } else if (path.equals("/assets")) {
+            return new AssetPages(client, names).all(after);
+        } else if (path.equals("/asset")) {
+            return new AssetPages(client, names).one(parameters.getOrDefault("name", ""), before);
         } else if (path.equals("/channel")) {
             return new ChannelPage(client, snapshot.health(), names).read(parameters.getOrDefault("name", ""), before);
         } else if (!numbered.matches()) {
@@ -86,9 +93,10 @@ public final class ConsoleSite {
         }
         long number = Long.parseLong(numbered.group(2));
         return switch (numbered.group(1)) {
-            case "coin" -> new MoneyPages(client, names).coin(new CoinId(number), before);
+            case "coin" -> new MoneyPages(client, names, names.amounts()).coin(new CoinId(number), before);
             case "payment" ->
-                new MoneyPages(client, names).payment(number, snapshot.health().now());
+                new MoneyPages(client, names, names.amounts())
+                        .payment(number, snapshot.health().now());
             default -> new CasePage(client, snapshot, names).read(number);
         };
     }

@@ -24,6 +24,7 @@ import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Supply;
 
@@ -97,7 +98,10 @@ public record ConsoleSnapshot(
     }
 
     /** The ledger, with those of its newest payments that the reader may see. */
-    public record MoneyState(Supply supply, List<Payment> payments, boolean isPartial) {}
+    public record MoneyState(Supply supply, List<Payment> payments, boolean isPartial, List<AssetState> assets) {}
+
+    /** One of the few assets that the overview lists. */
+    public record AssetState(Asset asset, Supply supply) {}
 
     /** The names in a group's file, and one for the key under which the commands of its authority run. */
     public static Map<ClientId, String> namesOf(GroupConfig config) {

@@ -29,10 +29,12 @@ final class KeyNames {
     private final NavigableSet<String> keys = new TreeSet<>();
 
     private final boolean isLive;
+    private final Amounts amounts;
 
     /** Only a live page has other pages to link to. */
     KeyNames(ConsoleSnapshot snapshot, boolean isLive) {
         this.isLive = isLive;
+        amounts = Amounts.of(snapshot);
         snapshot.court().ifPresent(court -> trusted.put(Money.account(Court.TAG), "the court"));
         snapshot.replicas().ifPresent(record -> {
             record.replicas()
@@ -122,6 +124,14 @@ final class KeyNames {
 
     static ClientId parse(String hex) {
         return new ClientId(ByteString.fromHex(hex));
+    }
+
+    boolean isLive() {
+        return isLive;
+    }
+
+    Amounts amounts() {
+        return amounts;
     }
 
     Html list(Collection<ClientId> several) {

@@ -22,6 +22,7 @@ final class Lookups {
             FusionStatus.UNKNOWN_CHANNEL,
             CourtStatus.CASE_UNKNOWN,
             CourtStatus.VERDICT_UNKNOWN,
+            LedgerStatus.ASSET_UNKNOWN,
             LedgerStatus.COIN_UNKNOWN,
             LedgerStatus.COIN_RETIRED,
             LedgerStatus.PAYMENT_UNKNOWN);

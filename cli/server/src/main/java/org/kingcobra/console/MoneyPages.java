@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerQueries.CoinState;
@@ -19,27 +20,36 @@ import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
 
 /** The pages of a payment and of a coin. */
-record MoneyPages(Client client, KeyNames names) {
+record MoneyPages(Client client, KeyNames names, Amounts amounts) {
     private static final int HOPS_SHOWN = 12;
 
     Optional<Detail> payment(long number, Instant now) {
         return Lookups.find(client, new PaymentOf(number))
-                .map(payment -> new Detail(
-                        "Payment " + number,
-                        Html.of(
-                                "{}<dl class='card'>{}</dl>",
-                                Html.heading(
-                                        "Payment " + number,
-                                        describe(payment),
-                                        payment.time(),
-                                        Html.age(payment.time(), now)),
-                                Stream.of(
-                                        Html.fact("From", Html.code(payment.from())),
-                                        Html.fact("To", Html.code(payment.to())),
-                                        Html.fact("Reference", reference(payment)),
-                                        VerdictSection.download(
-                                                ConsolePage.PAYMENT_PATH + number, "payment-" + number))),
-                        List.of(coinsOf(payment))));
+                .map(payment -> including(payment.asset()).detail(payment, now));
+    }
+
+    private MoneyPages including(String asset) {
+        return new MoneyPages(client, names, amounts.including(client, asset));
+    }
+
+    private Detail detail(Payment payment, Instant now) {
+        long number = payment.number();
+        return new Detail(
+                "Payment " + number,
+                Html.of(
+                        "{}<dl class='card'>{}</dl>",
+                        Html.heading(
+                                "Payment " + number, describe(payment), payment.time(), Html.age(payment.time(), now)),
+                        Stream.of(
+                                Html.fact("From", Html.code(payment.from())),
+                                Html.fact("To", Html.code(payment.to())),
+                                amounts.hasSeveral()
+                                        ? Html.fact(
+                                                "Asset", names.link(AssetPages.path(payment.asset()), payment.asset()))
+                                        : Html.EMPTY,
+                                Html.fact("Reference", reference(payment)),
+                                VerdictSection.download(ConsolePage.PAYMENT_PATH + number, "payment-" + number))),
+                List.of(coinsOf(payment)));
     }
 
     private static Html reference(Payment payment) {
@@ -56,7 +66,7 @@ record MoneyPages(Client client, KeyNames names) {
 
     private Html describe(Payment payment) {
         Html payer = names.of(payment.from());
-        String amount = Html.number(payment.amount());
+        String amount = amounts.text(payment.amount(), payment.asset());
         return switch (payment.kind()) {
             case MINTED -> Html.of("{} minted {} for {}", payer, amount, names.of(payment.to()));
             case SENT, PAID -> Html.of("{} paid {} to {}", payer, amount, names.of(payment.to()));
@@ -66,7 +76,7 @@ record MoneyPages(Client client, KeyNames names) {
     }
 
     private Section coinsOf(Payment payment) {
-        List<Coin> paid = client.call(new HopsAfter(payment.number() - 1)).hops().stream()
+        List<Coin> paid = client.call(new HopsAfter(payment.number() - 1).in(payment.asset())).hops().stream()
                 .filter(hop -> hop.payment().number() == payment.number())
                 .flatMap(hop -> hop.paid().stream())
                 .toList();
@@ -74,11 +84,11 @@ record MoneyPages(Client client, KeyNames names) {
                 "coins",
                 "Coins",
                 "The payee got " + Html.count(paid.size(), "coin") + ".",
-                chips(paid, payment.number()));
+                chips(paid, payment.asset(), payment.number()));
     }
 
     /** Links to the coins' trails, from a payment that gave them, or with 0 from the newest. */
-    static Html chips(List<Coin> coins, long fromPayment) {
+    Html chips(List<Coin> coins, String asset, long fromPayment) {
         return Html.of(
                 "<div class='chips'>{}</div>",
                 coins.stream()
@@ -86,16 +96,21 @@ record MoneyPages(Client client, KeyNames names) {
                                 "<a href='/coin/{}{}'><b>{}</b><small>{}</small></a>",
                                 coin.serial(),
                                 fromPayment == 0 ? "" : "?before=" + fromPayment,
-                                Html.number(coin.value()),
+                                amounts.text(coin.value(), asset),
                                 coin.id())));
     }
 
     /** The trail begins at a payment, or with 0 at the newest. A reaped coin has no newest payment. */
     Optional<Detail> coin(CoinId coin, long fromPayment) {
-        Optional<Section> trail =
-                Lookups.find(client, new TrailOf(coin, fromPayment)).map(page -> trail(page, fromPayment));
-        return Lookups.find(client, new HoldersOf(List.of(coin)))
-                .map(states -> head(coin, states.get(0)))
+        Optional<Trail> hops = Lookups.find(client, new TrailOf(coin, fromPayment));
+        Optional<CoinState> state =
+                Lookups.find(client, new HoldersOf(List.of(coin))).map(states -> states.get(0));
+        MoneyPages pages = including(state.flatMap(CoinState::asset)
+                .or(() -> hops.flatMap(page -> page.hops().stream().findFirst())
+                        .map(hop -> hop.payment().asset()))
+                .orElse(Asset.FIRST));
+        Optional<Section> trail = hops.map(page -> pages.trail(page, fromPayment));
+        return state.map(found -> pages.head(coin, found))
                 .or(() -> trail.map(
                         earlier -> Html.heading("Coin " + coin.serial(), Html.of("Its present holder is private"))))
                 .filter(head -> fromPayment == 0 || trail.isPresent())
@@ -107,8 +122,10 @@ record MoneyPages(Client client, KeyNames names) {
         return Html.heading(
                 "Coin " + coin.serial(),
                 state.holder()
-                        .map(holder ->
-                                Html.of("Worth {}, held by {}", Html.number(state.denomination()), names.of(holder)))
+                        .map(holder -> Html.of(
+                                "Worth {}, held by {}",
+                                amounts.text(state.denomination(), state.asset().orElseThrow()),
+                                names.of(holder)))
                         .orElse(Html.of("Split, merged or retired")),
                 Html.of("<span class='badge'>{}</span>", Html.words(state.condition())),
                 state.holder().isPresent()

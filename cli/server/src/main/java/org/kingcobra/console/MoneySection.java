@@ -5,36 +5,79 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.ConsoleSnapshot.AssetState;
 import org.kingcobra.console.ConsoleSnapshot.MoneyState;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Supply;
 
 /** The supply of money, and the newest payments. */
-record MoneySection(KeyNames names) {
+record MoneySection(KeyNames names, Amounts amounts) {
     private static final int SHOWN = 6;
     private static final List<String> COLUMNS = List.of("Payment", "From", "To", "Amount");
 
     Section section(MoneyState money) {
-        Supply supply = money.supply();
+
         return new Section(
                 "money",
                 "Money",
-                "The supply, and the newest payments. Making change mints nothing."
+                (amounts.hasSeveral()
+                                ? "Some assets, and the newest payments in " + Asset.FIRST
+                                        + ". Each asset links to its own."
+                                : "The supply, and the newest payments. Making change mints nothing.")
                         + (money.isPartial()
                                 ? " Only the group's last " + LedgerQueries.PAGE_PAYMENTS + " were searched."
                                 : ""),
-                Html.of(
-                        "<div class='figures'>{}</div>{}{}",
-                        Stream.of(
-                                Html.figure("minted", Html.number(supply.minted())),
-                                Html.figure("held", Html.number(supply.held())),
-                                Html.figure("in escrow", Html.number(supply.escrowed())),
-                                Html.figure("retired", Html.number(supply.retired()))),
-                        Html.when(
-                                !supply.isConserved(),
-                                "<p class='todo'>These sums do not add up. Stop the clients, and keep the replicas' folders.</p>"),
-                        payments(money.payments(), Optional.empty())));
+                amounts.hasSeveral()
+                        ? Html.of(
+                                "{}{}{}",
+                                assets(money.assets()),
+                                money.payments().isEmpty()
+                                        ? Html.EMPTY
+                                        : Html.of("<br>{}", payments(money.payments(), Optional.empty())),
+                                Html.when(names.isLive(), "<p class='pager'><a href='/assets'>All assets</a></p>"))
+                        : Html.of(
+                                "{}{}",
+                                figures(money.supply(), Asset.FIRST),
+                                payments(money.payments(), Optional.empty())));
+    }
+
+    Html figures(Supply supply, String asset) {
+        return Html.of(
+                "<div class='figures'>{}</div>{}",
+                Stream.of(
+                        Html.figure("minted", amounts.text(supply.minted(), asset)),
+                        Html.figure("held", amounts.text(supply.held(), asset)),
+                        Html.figure("in escrow", amounts.text(supply.escrowed(), asset)),
+                        Html.figure("retired", amounts.text(supply.retired(), asset))),
+                warning(supply.isConserved()));
+    }
+
+    private static Html warning(boolean isConserved) {
+        return Html.when(
+                !isConserved,
+                "<p class='todo'>These sums do not add up. Stop the clients, and keep the replicas' folders.</p>");
+    }
+
+    private Html assets(List<AssetState> assets) {
+        return Html.of(
+                "{}{}",
+                Html.table(
+                        List.of("Asset", "Issuer", "Supply", "Of that, in escrow"),
+                        assets.stream()
+                                .map(each -> List.<Object>of(
+                                        names.link(
+                                                AssetPages.path(each.asset().name()),
+                                                each.asset().name()),
+                                        names.of(each.asset().issuer()),
+                                        Amounts.text(
+                                                each.supply().minted()
+                                                        - each.supply().retired(),
+                                                each.asset()),
+                                        Amounts.text(each.supply().escrowed(), each.asset())))
+                                .toList()),
+                warning(assets.stream().allMatch(each -> each.supply().isConserved())));
     }
 
     /** In the list of one account, the amounts have a sign. */
@@ -73,6 +116,6 @@ record MoneySection(KeyNames names) {
                         account.map(payment::effectOn)
                                 .filter(effect -> effect != 0)
                                 .map(effect -> effect > 0 ? "+" : "−"),
-                        Html.number(payment.amount())));
+                        amounts.text(payment.amount(), payment.asset())));
     }
 }

@@ -19,6 +19,7 @@ import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 
 /** Finds names in the snapshot, and numbers in the group. It scans no record of the group. */
@@ -29,13 +30,14 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
 
     Detail read(String query) {
         String text = query.toLowerCase(Locale.ROOT);
-        List<Html> hits = Streams.concat(numbered(text), keys(text, true), channels(query), keys(text, false))
+        List<Html> hits = Streams.concat(
+                        numbered(text), keys(text, true), asset(query), channels(query), keys(text, false))
                 .limit(HITS_MAX + 1L)
                 .toList();
         return new Detail(
                 "Search",
                 Html.of(
-                        "{}{}<p class='hint'>Search for a name, a channel, a key or its first four digits, or the number of a payment, coin or case. A key that the overview does not know needs all 64 digits.</p>",
+                        "{}{}<p class='hint'>Search for a name, a channel, an asset, a key or its first four digits, or the number of a payment, coin or case. A key that the overview does not know needs all 64 digits.</p>",
                         Html.heading(
                                 "Search",
                                 Html.quoted(query),
@@ -69,7 +71,7 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                 Lookups.find(client, new PaymentOf(number))
                         .map(paid -> Html.of(
                                 "{} from {} to {}",
-                                Html.number(paid.amount()),
+                                names.amounts().text(paid.amount(), paid.asset()),
                                 names.unlinked(paid.from()),
                                 names.unlinked(paid.to())));
             case "coin" ->
@@ -79,7 +81,10 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                                 ? Html.of("split, merged or retired")
                                 : Html.of(
                                         "worth {}, {}",
-                                        Html.number(coin.denomination()),
+                                        names.amounts()
+                                                .text(
+                                                        coin.denomination(),
+                                                        coin.asset().orElseThrow()),
                                         Html.words(coin.condition())));
             default ->
                 Lookups.find(client, new LookUpCase(number))
@@ -88,6 +93,17 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                         .or(() -> Lookups.find(client, new LookUpVerdict(number))
                                 .map(verdict -> charge("closed", verdict.offence(), verdict.accused())));
         };
+    }
+
+    /** Only a full name finds an asset, so that similar names cannot hide it. */
+    private Stream<Html> asset(String name) {
+        return names.amounts().hasSeveral()
+                ? Lookups.find(client, new LookUpAsset(name)).stream()
+                        .map(asset -> hit(
+                                "asset",
+                                AssetPages.path(name),
+                                Html.of("<b>{}</b> of {}", name, names.unlinked(asset.issuer()))))
+                : Stream.empty();
     }
 
     private Html charge(String state, String offence, ClientId accused) {

@@ -38,7 +38,6 @@ import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Payment;
 
 /** The verdicts by their kind of evidence, each with its evidence, its error and its receipt; and the authority's lifts. */
@@ -265,9 +264,8 @@ final class VerdictSection {
             case PAID -> "Already paid";
         };
         return Html.of(
-                "{}{} from {} for {}{}<small>{} when the case opened.</small>",
-                Html.number(money.amount()),
-                Html.when(!money.asset().equals(Asset.FIRST), " units of {}", money.asset()),
+                "{} from {} for {}{}<small>{} when the case opened.</small>",
+                names.amounts().text(money.amount(), money.asset()),
                 names.of(money.payer()),
                 names.of(money.payee()),
                 Html.when(!money.reference().isEmpty(), ": {}", Html.quoted(money.reference())),
@@ -292,7 +290,7 @@ final class VerdictSection {
                         .map(origin -> Html.of(
                                 "<div>Payment {}: {} {} {}, {}.</div>",
                                 Long.toString(origin.number()),
-                                Html.number(origin.amount()),
+                                names.amounts().text(origin.amount(), origin.asset()),
                                 origin.kind() == Payment.Kind.MINTED ? "minted by" : "from",
                                 names.of(origin.from()),
                                 origin.time())),
