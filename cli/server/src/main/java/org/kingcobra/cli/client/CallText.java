@@ -29,6 +29,7 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.http.internal.JsonDecoder;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
@@ -178,10 +179,11 @@ final class CallText {
         List<String> lines = new ArrayList<>();
         if (reply.isDone() && typeMismatch().isEmpty()) {
             typed(Mint.class)
-                    .flatMap(mint -> minted(mint.denomination() * mint.count(), mint.receiver()))
+                    .flatMap(mint ->
+                            minted(amount(mint.denomination() * mint.count(), mint.assetName()), mint.receiver()))
                     .ifPresent(lines::add);
             typed(MintAmount.class)
-                    .flatMap(mint -> minted(mint.amount(), mint.receiver()))
+                    .flatMap(mint -> minted(amount(mint.amount(), mint.assetName()), mint.receiver()))
                     .ifPresent(lines::add);
             if (typed(Money.Pay.class).isPresent()
                     || typed(LedgerQueries.PaymentOf.class).isPresent()) {
@@ -249,16 +251,22 @@ final class CallText {
                         ? " for " + text
                         : ". The payer's own words, which the group has not checked: " + SafeText.json(text))
                 .orElse("");
+        String amount = amount(payment.amount(), payment.asset());
         String action = switch (payment.kind()) {
-            case MINTED -> " minted " + payment.amount() + " for " + names.name(payment.to());
-            case SENT, PAID -> " paid " + names.name(payment.to()) + " " + payment.amount() + purpose;
-            case CHANGED -> " got a coin of " + payment.amount() + " in exchange for its own coins";
-            case RETIRED -> " retired " + payment.amount();
+            case MINTED -> " minted " + amount + " for " + names.name(payment.to());
+            case SENT, PAID -> " paid " + names.name(payment.to()) + " " + amount + purpose;
+            case CHANGED -> " got a coin of " + amount + " in exchange for its own coins";
+            case RETIRED -> " retired " + amount;
         };
         return names.name(payment.from()) + action + ".";
     }
 
-    private Optional<String> minted(long amount, ClientId receiver) {
+    /** A receipt lacks the asset's decimals, so 950 cents must not read as 950 EUR. */
+    private static String amount(long value, String asset) {
+        return asset.equals(Asset.FIRST) ? Long.toString(value) : value + " units of " + SafeText.line(asset);
+    }
+
+    private Optional<String> minted(String amount, ClientId receiver) {
         return RecordCodec.of(Minted.class)
                 .tryDecode(reply.result())
                 .map(minted -> names.name(sender) + " minted " + amount + " for " + names.name(receiver)

@@ -105,8 +105,9 @@ public final class ClientCommand extends Subcommand {
     public Integer call() throws UsageException, IOException {
         if (receipt != null
                 && (words.get(0).equals(Verb.DESCRIBE.word())
-                        || Arrays.stream(Verb.values())
-                                .noneMatch(verb -> verb.word().equals(words.get(0))))) {
+                        || (!words.get(0).equals(Verb.IN)
+                                && Arrays.stream(Verb.values())
+                                        .noneMatch(verb -> verb.word().equals(words.get(0)))))) {
             throw new UsageException("--receipt needs a single command or query, got " + SafeText.of(words.get(0)));
         }
         if (isRecoverable && !(words.get(0).equals("key") && words.size() == 3)) {
@@ -266,7 +267,9 @@ public final class ClientCommand extends Subcommand {
     private Verb checked(String line) throws UsageException {
         try {
             Verb verb = Verb.of(line);
-            boolean needsKey = (verb.arguments(line).isEmpty() && verb == Verb.BALANCE) || !verb.isQuery();
+            var unused = verb.asset(line);
+            boolean needsKey = (verb.arguments(line).isEmpty() && (verb == Verb.BALANCE || verb == Verb.BALANCES))
+                    || !verb.isQuery();
             checkArgument(
                     !needsKey || connection.signer != null, "%s requires a signing key: add --as NAME", verb.word());
             return verb;
@@ -363,6 +366,7 @@ public final class ClientCommand extends Subcommand {
         @Override
         public CommandSpec transform(CommandSpec command) {
             Stream<String> key = Stream.of(
+                    Verb.help("in ASSET COMMAND...", "use another asset than coin, as in: in EUR send 950 bob"),
                     Verb.help("sell TYPE PRICE SECONDS PROG...", "run a program for each order, and contest disputes"),
                     Verb.help("await CASE", "take part in a case, appeal if lost, print the verdict"),
                     Verb.help("watch EVENT [SUBJECT]", "print a typed service's events as JSON"),

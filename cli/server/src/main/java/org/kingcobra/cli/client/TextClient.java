@@ -124,7 +124,7 @@ final class TextClient {
             }
             Optional<RequestId> key =
                     id.filter(given -> !verb.isQuery()).map(given -> new RequestId(given, firstSentMicros));
-            return run(verb, arguments, key);
+            return run(verb, arguments, verb.asset(command), key);
         } catch (IllegalArgumentException e) {
             return new TextReply(Kind.INVALID, SafeText.line(String.valueOf(e.getMessage())));
         } catch (ClientException | CompletionException e) {
@@ -158,10 +158,10 @@ final class TextClient {
         }
     }
 
-    private TextReply run(Verb verb, List<String> arguments, Optional<RequestId> id) {
+    private TextReply run(Verb verb, List<String> arguments, Optional<String> asset, Optional<RequestId> id) {
         Interpreter.Plan plan;
         try {
-            plan = interpreter.plan(verb, arguments);
+            plan = interpreter.plan(verb, arguments, asset);
         } catch (Interpreter.RefusedException e) {
             String reason = String.valueOf(e.getMessage());
             if (id.isEmpty() || e.isOfTheLibrary()) {
@@ -181,7 +181,7 @@ final class TextClient {
             ExecuteOnce attempt = id.get().attempt(plan, "");
             return describe(verb, plan.text(), new Attempted(attempt, RequestIds.execute(client, attempt)));
         } else {
-            String intent = intentOf(verb, arguments);
+            String intent = intentOf(verb, arguments, asset);
             Attempted ran = RequestIds.executeOrRepeat(client, id.get().attempt(plan, intent + plan.text()), intent);
 
             return describe(verb, ran.command().note().substring(intent.length()), ran);
@@ -189,8 +189,9 @@ final class TextClient {
     }
 
     /** Tells the lines of one key apart. The note of a command is this, and then the text of its plan. */
-    private static String intentOf(Verb verb, List<String> arguments) {
-        Digest line = Digest.of(ByteString.copyFromUtf8(verb.word() + " " + String.join(" ", arguments)));
+    private static String intentOf(Verb verb, List<String> arguments, Optional<String> asset) {
+        Digest line = Digest.of(ByteString.copyFromUtf8(
+                asset.map(name -> "in " + name + " ").orElse("") + verb.word() + " " + String.join(" ", arguments)));
         return line.toString().substring(0, 16) + " ";
     }
 

@@ -10,10 +10,15 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.text.SafeText;
 
-/** The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. */
+/**
+ * The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. The words {@code in ASSET} before
+ * a verb of the ledger name its asset.
+ */
 enum Verb {
     MINT("AMOUNT TO [COIN_VALUE]", "create money, by default as one coin"),
     SEND("AMOUNT TO [TEXT]", "pay an amount; TEXT is the payment reference"),
@@ -21,6 +26,16 @@ enum Verb {
     HOLDS("[WHO] [AFTER]", "list the open escrows that hold WHO's money"),
     BALANCE("[WHO] [TIME]", "show what WHO can spend, or its balance at a past time"),
     TRAIL("COIN [FROM_PAYMENT]", "list a coin's holders, newest first"),
+    BALANCES("[WHO] [AFTER]", "list WHO's balance in each asset, and its freezes"),
+    SUPPLY("", "show how much money exists"),
+    BURN("AMOUNT", "take your own money out of circulation"),
+    FREEZE("WHO", "as the issuer, stop the debits of an account"),
+    UNFREEZE("WHO", "as the issuer, lift a freeze"),
+    GRANT("TAG", "as the issuer, let a service debit and freeze any account"),
+    REVOKE_GRANT("TAG", "as the issuer, end a service's grant"),
+    ASSETS("[AFTER]", "list the assets with their issuers"),
+    DEFINE_ASSET("NAME ISSUER [DECIMALS] [CAP]", "define an asset"),
+    REPLACE_ISSUER("NAME ISSUER", "give an asset another issuer"),
     DEFINE("TYPE NAME [WINDOW]", "define a service type, open to disputes for WINDOW seconds"),
     OFFER("TYPE NAME PRICE SECONDS", "offer to deliver a service within SECONDS"),
     OFFERS("TYPE", "list the offers of a type, cheapest first"),
@@ -60,6 +75,8 @@ enum Verb {
     private static final Splitter WORDS =
             Splitter.on(CharMatcher.anyOf(" \t")).omitEmptyStrings().trimResults();
 
+    static final String IN = "in";
+
     private final String arguments;
     private final String purpose;
 
@@ -70,12 +87,36 @@ enum Verb {
 
     /** The verb that begins a line. Throws {@link IllegalArgumentException} if none does. */
     static Verb of(String line) {
-        String word = WORDS.splitToStream(line).findFirst().orElse("");
+        String word = WORDS.splitToStream(withoutAsset(line)).findFirst().orElse("");
         return Arrays.stream(values())
                 .filter(verb -> verb.word().equals(word))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "expected one of " + words(List.of(values())) + ", got " + SafeText.of(word)));
+    }
+
+    private static String withoutAsset(String line) {
+        List<String> parts = WORDS.limit(3).splitToList(line);
+        if (parts.isEmpty() || !parts.get(0).equals(IN)) {
+            return line;
+        }
+        checkArgument(parts.size() == 3, "expected in ASSET COMMAND");
+        return parts.get(2);
+    }
+
+    /** The asset that a line names. Throws {@link IllegalArgumentException} if this verb takes none. */
+    Optional<String> asset(String line) {
+        if (withoutAsset(line).equals(line)) {
+            return Optional.empty();
+        }
+        Set<Verb> ofOneAsset =
+                EnumSet.of(MINT, SEND, STATEMENT, HOLDS, BALANCE, SUPPLY, BURN, FREEZE, UNFREEZE, GRANT, REVOKE_GRANT);
+        checkArgument(
+                ofOneAsset.contains(this),
+                "%s takes no asset: after in ASSET, expected one of %s",
+                word(),
+                words(ofOneAsset));
+        return Optional.of(WORDS.splitToList(line).get(1));
     }
 
     static String words(Collection<Verb> verbs) {
@@ -100,6 +141,9 @@ enum Verb {
                         HOLDS,
                         BALANCE,
                         TRAIL,
+                        BALANCES,
+                        SUPPLY,
+                        ASSETS,
                         OFFERS,
                         SHOW,
                         MEMBERS,
@@ -120,7 +164,7 @@ enum Verb {
         List<String> words = (arguments.contains("TEXT") || arguments.endsWith("[JSON]")
                         ? WORDS.limit(1 + named)
                         : WORDS)
-                .splitToList(line);
+                .splitToList(withoutAsset(line));
         int given = words.size() - 1;
         int required = named - CharMatcher.is('[').countIn(arguments);
         boolean fits = given >= required && (given <= named || arguments.endsWith("..."));

@@ -66,6 +66,17 @@ final class PartyLines {
                 .flatMap(List::stream)
                 .mapToLong(LedgerQueries.Balance::value)
                 .sum();
-        return value == 0 ? Optional.empty() : Optional.of(party + " holds coins worth at least " + value + advice);
+        boolean hasFurtherAssets = client.submit(new LedgerQueries.ListAssets(Optional.empty()))
+                .join()
+                .value()
+                .filter(assets -> assets.size() > 1)
+                .isPresent();
+        String further =
+                hasFurtherAssets ? " may hold further assets, which 'kingcobra client balances WHO' lists" : "";
+        if (value == 0) {
+            return hasFurtherAssets ? Optional.of(party + further + advice) : Optional.empty();
+        }
+        return Optional.of(
+                party + " holds coins worth at least " + value + (hasFurtherAssets ? ", and" : "") + further + advice);
     }
 }

@@ -329,6 +329,13 @@ class ProofReportTest {
                 "alice paid bob 1. The payer's own words, which the group has not checked: \"tea and 5000 for rent\".");
         assertFalse(
                 report(alice.receipt(new Money.Pay(BOB, 500, "rent")), LEDGER).contains("alice paid"));
+        harness.client("bob").call(new LedgerCommands.DefineAsset("junk", ALICE));
+        assertSays(
+                report(alice.receipt(new LedgerCommands.MintAmount(30, ALICE).in("junk")), LEDGER),
+                "alice minted 30 units of junk for alice");
+        assertSays(
+                report(alice.receipt(new Money.Pay(BOB, 30, "invoice 17").in("junk")), LEDGER),
+                "alice paid bob 30 units of junk for invoice 17.");
     }
 
     @Test

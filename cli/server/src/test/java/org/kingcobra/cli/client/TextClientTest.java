@@ -80,6 +80,36 @@ class TextClientTest {
     }
 
     @Test
+    void eachVerbOfTheLedgerWorksInAFurtherAsset() throws UsageException {
+        assertDialogue("""
+                authority define-asset EUR gateway 2 => OK defined=EUR issuer=gateway
+                alice assets => OK asset=EUR issuer=gateway decimals=2 cap=none; asset=coin issuer=\\(vote\\) .*; assets=2
+                alice in EUR mint 950 alice => REFUSED NOT_THE_MINT.*
+                gateway#m in EUR mint 950 alice => OK minted=950 to=alice asset=EUR coins=1
+                gateway#m mint 950 alice => INVALID this id belongs to another command.*
+                alice in EUR send 50 bob in time => OK sent=50 to=bob asset=EUR payment=2
+                bob in EUR statement => OK line=1 .* amount=50 balance=50 reference="in time"; lines=1 balance=50
+                bob balance => OK 0
+                bob in USD balance => REFUSED ASSET_UNKNOWN.*
+                bob in USD holds => REFUSED ASSET_UNKNOWN.*
+                bob in EUR offers 1 => INVALID offers takes no asset.*
+                bob in EUR => INVALID expected in ASSET COMMAND
+                gateway trail 1 1 => OK payment=1 holder=alice .* asset=EUR
+                gateway in EUR freeze alice => OK frozen=alice asset=EUR
+                alice in EUR balance => OK 900 frozen
+                alice balances => OK asset=EUR value=900 escrowed=0 frozen=true display="9.00 EUR"; assets=1
+                alice in EUR burn 100 => REFUSED ACCOUNT_FROZEN.*
+                gateway in EUR unfreeze alice => OK unfrozen=alice asset=EUR
+                alice in EUR burn 100 => OK burnt=100 asset=EUR payment=3
+                bob in EUR supply => OK minted=950 held=850 escrowed=0 retired=100
+                gateway in EUR grant 4 => OK granted=4 asset=EUR
+                authority replace-issuer EUR bob => OK asset=EUR issuer=bob
+                gateway in EUR revoke-grant 4 => REFUSED NOT_THE_MINT.*
+                bob in EUR revoke-grant 4 => OK revoked=4 asset=EUR
+                """);
+    }
+
+    @Test
     void statementsAndBalancesTakeADateAndReportAGap() {
         Identity bob = ServiceHarness.identity("bob");
         ServiceHarness harness = ServiceHarness.with(
