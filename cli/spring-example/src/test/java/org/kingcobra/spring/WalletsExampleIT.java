@@ -312,7 +312,7 @@ class WalletsExampleIT {
                 List.of(),
                 sql.queryForList(
                         "select account from accounts a where (line, balance) <>"
-                                + " (select count(*), coalesce(sum(cents), 0) from statement_lines where account = a.account)"));
+                                + " (select count(*), coalesce(sum(cents), 0) from statement_lines where account = a.account and asset = a.asset)"));
         assertContains("'balance':" + (1_000 + count) + ",", get(BOB, "/wallet"));
         LoggerFactory.getLogger(WalletsExampleIT.class)
                 .info("{} payments have one row each after {} kills", count, KILLS);

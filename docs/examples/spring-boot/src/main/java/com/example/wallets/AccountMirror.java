@@ -1,6 +1,7 @@
 package com.example.wallets;
 
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.admin.ClientRequests.ClientOf;
@@ -8,8 +9,10 @@ import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
-import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerEvents.Posted;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.AssetBalance;
+import org.kingcobra.mac.LedgerQueries.AssetsOf;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
@@ -27,6 +30,14 @@ import org.springframework.stereotype.Component;
 class AccountMirror {
     private static final Logger LOG = LoggerFactory.getLogger(AccountMirror.class);
 
+    /** Any party can issue an asset, and send it to our clients. Lines and balances count for each holder and asset. */
+    record Account(ClientId holder, String asset) {
+        @Override
+        public String toString() {
+            return holder.toHex() + " in " + asset;
+        }
+    }
+
     /** The numbers of an account's last mirrored line and payment. */
     record Head(long line, long payment) {}
 
@@ -41,13 +52,10 @@ class AccountMirror {
     }
 
     void post(Posted event) {
-        if (!event.payment().asset().equals(Asset.FIRST)) {
-            return; // Any party can issue an asset and send it to our accounts. Each asset numbers its own lines.
-        }
-        ClientId account = event.account();
+        Account account = new Account(event.account(), event.payment().asset());
         Head head = headOf(account).orElseGet(() -> open(account, 0, 0));
         if (event.line() > head.line() + 1) {
-            LOG.warn("The mirror lacks lines {} to {} of {}, and reads its statement", head.line() + 1, event.line() - 1, account.toHex());
+            LOG.warn("The mirror lacks lines {} to {} of {}, and reads its statement", head.line() + 1, event.line() - 1, account);
             head = catchUp(account, head);
         }
         append(account, head, new StatementLine(event.line(), event.payment(), event.balance()));
@@ -65,18 +73,30 @@ class AccountMirror {
         });
     }
 
-    private void load(ClientId account) {
+    private void load(ClientId holder) {
+        Optional<String> after = Optional.empty();
+        List<AssetBalance> page;
+        do {
+            page = client.as(viewer.key()).call(new AssetsOf(holder, after));
+            for (AssetBalance each : page) {
+                load(new Account(holder, each.asset().name()));
+                after = Optional.of(each.asset().name());
+            }
+        } while (page.size() == LedgerQueries.PAGE_PAYMENTS);
+    }
+
+    private void load(Account account) {
         catchUp(account, headOf(account).orElseGet(() -> {
             Statement oldest = statement(account, 0);
             long expired = oldest.lines().isEmpty() ? oldest.lineCount() : oldest.lines().get(0).line() - 1;
             if (expired > 0) {
-                LOG.warn("The mirror of {} begins after line {}, because the ledger no longer retains the earlier ones", account.toHex(), expired);
+                LOG.warn("The mirror of {} begins after line {}, because the ledger no longer retains the earlier ones", account, expired);
             }
             return open(account, expired, oldest.balance());
         }));
     }
 
-    private Head catchUp(ClientId account, Head from) {
+    private Head catchUp(Account account, Head from) {
         Head head = from;
         Statement page;
         do {
@@ -91,11 +111,11 @@ class AccountMirror {
         return head;
     }
 
-    private Statement statement(ClientId account, long afterPayment) {
-        return client.as(viewer.key()).call(new StatementOf(account, afterPayment));
+    private Statement statement(Account account, long afterPayment) {
+        return client.as(viewer.key()).call(new StatementOf(account.holder(), afterPayment).in(account.asset()));
     }
 
-    private Head append(ClientId account, Head head, StatementLine line) {
+    private Head append(Account account, Head head, StatementLine line) {
         Payment payment = line.payment();
         if (line.line() <= head.line()) { // A statement has brought this line before its event.
             requireUnchanged(account, line);
@@ -103,40 +123,46 @@ class AccountMirror {
         } else if (line.line() > head.line() + 1) {
             throw missing(account, head, line.line() - 1);
         }
-        sql.sql("insert into statement_lines (account, line, payment, paid_at, kind, payer, payee, cents, reference, balance)"
-                        + " values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
-                .params(account.toHex(), line.line(), payment.number(), payment.time().atOffset(ZoneOffset.UTC))
+        sql.sql("insert into statement_lines (account, asset, line, payment, paid_at, kind, payer, payee, cents, reference, balance)"
+                        + " values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
+                .params(account.holder().toHex(), account.asset(), line.line(), payment.number(), payment.time().atOffset(ZoneOffset.UTC))
                 .params(payment.kind().name(), payment.from().toHex(), payment.to().toHex())
-                .params(payment.effectOn(account), payment.reference().orElse(""), line.balance())
+                .params(payment.effectOn(account.holder()), payment.reference().orElse(""), line.balance())
                 .update();
-        sql.sql("update accounts set line = ?, payment = ?, balance = ? where account = ?")
-                .params(line.line(), payment.number(), line.balance(), account.toHex())
+        sql.sql("update accounts set line = ?, payment = ?, balance = ? where account = ? and asset = ?")
+                .params(line.line(), payment.number(), line.balance(), account.holder().toHex(), account.asset())
                 .update();
         return new Head(line.line(), payment.number());
     }
 
-    private void requireUnchanged(ClientId account, StatementLine line) {
-        long others = sql.sql("select count(*) from statement_lines where account = ? and line = ? and (payment <> ? or balance <> ?)")
-                .params(account.toHex(), line.line(), line.payment().number(), line.balance())
+    private void requireUnchanged(Account account, StatementLine line) {
+        long others = sql.sql("select count(*) from statement_lines where account = ? and asset = ? and line = ?"
+                        + " and (payment <> ? or balance <> ?)")
+                .params(account.holder().toHex(), account.asset(), line.line(), line.payment().number(), line.balance())
                 .query(Long.class)
                 .single();
         if (others > 0) {
-            throw new IllegalStateException("line " + line.line() + " of " + account.toHex()
+            throw new IllegalStateException("line " + line.line() + " of " + account
                     + " differs from the mirror's: if the group was recovered from a backup, mirror into new tables");
         }
     }
 
-    private static IllegalStateException missing(ClientId account, Head head, long last) {
-        return new IllegalStateException("the mirror lacks lines " + (head.line() + 1) + " to " + last + " of " + account.toHex()
+    private static IllegalStateException missing(Account account, Head head, long last) {
+        return new IllegalStateException("the mirror lacks lines " + (head.line() + 1) + " to " + last + " of " + account
                 + ", and the ledger no longer retains them: restore a newer backup of the database, or mirror into new tables");
     }
 
-    private Optional<Head> headOf(ClientId account) {
-        return sql.sql("select line, payment from accounts where account = ?").param(account.toHex()).query(Head.class).optional();
+    private Optional<Head> headOf(Account account) {
+        return sql.sql("select line, payment from accounts where account = ? and asset = ?")
+                .params(account.holder().toHex(), account.asset())
+                .query(Head.class)
+                .optional();
     }
 
-    private Head open(ClientId account, long line, long balance) {
-        sql.sql("insert into accounts (account, line, payment, balance) values (?, ?, 0, ?)").params(account.toHex(), line, balance).update();
+    private Head open(Account account, long line, long balance) {
+        sql.sql("insert into accounts (account, asset, line, payment, balance) values (?, ?, ?, 0, ?)")
+                .params(account.holder().toHex(), account.asset(), line, balance)
+                .update();
         return new Head(line, 0);
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.spring.Projections;
 import org.springframework.http.HttpStatus;
@@ -65,8 +66,8 @@ class WalletsController {
         } catch (TimeoutException e) {
             throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, e.getMessage(), e);
         }
-        return sql.sql("select line, cents, reference, balance from statement_lines where account = ? order by line")
-                .param(owner.toHex())
+        return sql.sql("select line, cents, reference, balance from statement_lines where account = ? and asset = ? order by line")
+                .params(owner.toHex(), Asset.FIRST)
                 .query(Line.class)
                 .list();
     }

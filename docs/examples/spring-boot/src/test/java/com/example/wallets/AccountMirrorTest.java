@@ -71,14 +71,18 @@ class AccountMirrorTest {
     }
 
     @Test
-    void anotherAssetIsNotMirrored() {
-        party.on(Received.class, Posted.subject(account, "acme:rice"), events::add);
+    void eachAssetHasItsOwnLinesAndBalance() {
         party.call(new DefineAsset("acme:rice", account));
+        party.on(Received.class, Posted.subject(account, "acme:rice"), events::add);
+        credit(1);
         party.call(new MintAmount(7, account).in("acme:rice"));
         credit(1);
-        assertEquals(2, events.size());
         events.forEach(mirror::post);
-        assertEquals(List.of(100L), balances());
+        party.call(new MintAmount(2, account).in("acme:rice"));
+        mirror.load();
+        assertEquals(
+                List.of("acme:rice 2 9", "coin 2 200"),
+                sql.sql("select concat(asset, ' ', line, ' ', balance) from accounts order by asset").query(String.class).list());
     }
 
     @Test
