@@ -228,7 +228,7 @@ class ClientCodeTest {
         assertEquals(
                 blocks(
                         "src/test/java/" + test.getName().replace('.', '/') + ".java",
-                        "(?ms)^    // guide\n(.*?)\n    // end$"),
+                        "(?ms)^ +// guide\n(.*?)\n +// end$"),
                 blocks("../../" + page, "(?ms)^```java\n(.*?)\n```$"));
     }
 
