@@ -110,13 +110,21 @@ final class Listing {
 
     /** The clients in the subjects of an effect's events. A call without events, such as a hold, concerns those in its request. */
     private Stream<String> clientsOf(ServiceEffect effect) {
-        if (effect instanceof ServiceEffect.Call call && !call.effects().isEmpty()) {
-            return call.effects().stream().flatMap(this::clientsOf);
+        if (effect instanceof ServiceEffect.Event event) {
+            return clientsIn(CallDecoder.subjectOf(event));
         }
-        Stream<String> texts = effect instanceof ServiceEffect.Event event
-                ? Stream.of(CallDecoder.subjectOf(event))
-                : decoder.show(List.of(effect)).stream().map(ListedLine.ShownEffect::json);
-        return texts.flatMap(text -> ListedLine.CLIENT.matcher(text).results()).map(MatchResult::group);
+        if (effect instanceof ServiceEffect.Call call && call.reply().isDone()) {
+            List<String> inner =
+                    call.effects().stream().flatMap(this::clientsOf).toList();
+            return inner.isEmpty()
+                    ? decoder.show(List.of(effect)).stream().flatMap(shown -> clientsIn(shown.json()))
+                    : inner.stream();
+        }
+        return Stream.empty();
+    }
+
+    private static Stream<String> clientsIn(String text) {
+        return ListedLine.CLIENT.matcher(text).results().map(MatchResult::group);
     }
 
     private void printAfterIdleRuns(ListedLine line) {
