@@ -102,8 +102,9 @@ final class Commerce {
     }
 
     static List<Mount> mounts() {
-        LedgerConfiguration money =
-                LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000).withRetention(RETENTION);
+        LedgerConfiguration money = LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000)
+                .withRetention(RETENTION)
+                .withGrant(MarketService.TAG);
         return List.of(
                 Services.mount(Ledger.TAG, Ledger.NAME, service -> {
                     service.capacity(LEDGER_BYTES);

@@ -152,7 +152,8 @@ final class DelayAttack {
     static List<Mount> mounts() {
         ClientId bank = ServiceHarness.identity(NEUTRAL).id();
         return List.of(
-                Ledger.mount(LedgerConfiguration.defaults(bank, 1_000_000_000_000L)),
+                Ledger.mount(
+                        LedgerConfiguration.defaults(bank, 1_000_000_000_000L).withGrant(MarketService.TAG)),
                 FusionService.MOUNT,
                 MarketService.mount(bank),
                 Court.mount(CourtRules.defaults(bank, List.of()).withResponseTime(PERIOD)),

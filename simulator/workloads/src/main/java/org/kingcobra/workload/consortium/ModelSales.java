@@ -307,7 +307,7 @@ final class ModelSales {
                 new Sale(sale.assignment(), SaleStage.DELIVERED, ofBond, nowMicros.get() + WINDOW_MICROS));
     }
 
-    /** After a decline or an expiry, an order that names no seller goes to the next party if it can. */
+    /** After a decline or an expiry, an order that names no seller goes to the next party if it can. A revoked buyer pays for none. */
     void fail(Sale sale, boolean hasRoom, BatchExecutor state) {
         end(sale);
         Assignment old = sale.assignment();
@@ -316,6 +316,11 @@ final class ModelSales {
             journal.atomically(() -> {
                 unless(hasRoom, CoreStatus.STORAGE_QUOTA_EXHAUSTED);
                 assign(old.id(), old.order(), route(old.id().buyer(), old.order(), old.tried(), state), old.tried());
+                Sale next = sale(old.id());
+                unless(
+                        next.quote().price() + next.fee() == 0
+                                || !ModelBalances.isRevoked(old.id().buyer(), state),
+                        LedgerStatus.PAYER_REVOKED);
                 return Reply.DONE;
             });
         }

@@ -83,6 +83,9 @@ final class SignUpAttack {
     private static final int HONEST_PER_PARTY = 3;
     private static final int HONEST_USES_MAX = 4;
     private static final int FLOOD_COMMANDS_MAX = 80;
+    /** Enough to fill the largest share of a party. */
+    private static final int COIN_COMMANDS_MAX = 640;
+
     private static final int SCALE = 16;
     private static final TypeId TYPE = new TypeId(1);
 
@@ -134,7 +137,8 @@ final class SignUpAttack {
 
     static List<Mount> mounts() {
         return List.of(
-                Ledger.mount(LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000)),
+                Ledger.mount(LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000)
+                        .withGrant(MarketService.TAG)),
                 MarketService.mount(ClientId.AUTHORITY),
                 Court.mount(CourtRules.defaults(ClientId.AUTHORITY, List.of())),
                 DisputingService.MOUNT,
@@ -242,7 +246,8 @@ final class SignUpAttack {
 
     private void flood(Identity vandal, Resource resource) {
         boolean isAdmitted = true;
-        for (int i = 0; isAdmitted && i < FLOOD_COMMANDS_MAX; i++) {
+        int commands = resource == Resource.COINS ? COIN_COMMANDS_MAX : FLOOD_COMMANDS_MAX;
+        for (int i = 0; isAdmitted && i < commands; i++) {
             isAdmitted = consume(vandal, resource, /* isGreedy= */ true).isDone();
         }
         long stored = group.state().storage().usedBytes();
