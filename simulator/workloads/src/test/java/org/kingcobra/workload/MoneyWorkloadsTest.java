@@ -29,12 +29,10 @@ class MoneyWorkloadsTest {
         assertEquals(report.trace(), Simulation.run(scenario).trace());
     }
 
-    /** This workload revokes no key. */
     @Test
     @Tag("nightly")
-    void theLedgerGivesEachRefusalThatNeedsNoRevokedKey() {
-        Set<LedgerStatus> missing =
-                EnumSet.complementOf(EnumSet.of(LedgerStatus.RECEIVER_REVOKED, LedgerStatus.SIGNER_REVOKED));
+    void theLedgerGivesEachRefusal() {
+        Set<LedgerStatus> missing = EnumSet.allOf(LedgerStatus.class);
         for (long seed = 0; seed < 200 && !missing.isEmpty(); seed++) {
             SimReport report = Simulation.run(Simulation.generate(seed, 4, "ledger"));
             assertEquals(List.of(), report.violations(), report.scenario()::toString);

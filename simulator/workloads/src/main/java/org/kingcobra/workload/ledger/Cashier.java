@@ -3,8 +3,9 @@ package org.kingcobra.workload.ledger;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.JointTransaction.Committed;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
@@ -28,8 +30,8 @@ import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.EscrowPage;
 import org.kingcobra.mac.LedgerQueries.EscrowState;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
-import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.ListAssets;
 import org.kingcobra.mac.Money;
 
 /** A service above the ledger. It passes any request on, from a command, a timer or a query, and publishes what only services hear. */
@@ -37,6 +39,11 @@ final class Cashier {
     static final int TAG = 20;
     static final ClientId ACCOUNT = Money.account(TAG);
     static final String TIMER = RecordCodec.of(Due.class).name();
+
+    /** Answers the queries of the ledger. */
+    interface Reader {
+        <R> R read(Query<R> query);
+    }
 
     record PassOn(ByteString request) implements Command<ByteString> {}
 
@@ -119,22 +126,28 @@ final class Cashier {
     }
 
     /** The number of the oldest stored payment, or the greatest number if there is none. */
-    static long oldestPayment(Function<HopsAfter, HopPage> ledger) {
-        return ledger.apply(new HopsAfter(0)).hops().stream()
-                .map(hop -> hop.payment().number())
-                .findFirst()
+    static long oldestPayment(Reader ledger) {
+        return ledger.read(new ListAssets(Optional.empty())).stream()
+                .flatMap(asset -> ledger.read(new HopsAfter(0).in(asset.name())).hops().stream())
+                .mapToLong(hop -> hop.payment().number())
+                .min()
                 .orElse(Long.MAX_VALUE);
     }
 
     /** All open escrows, ascending by id. */
-    static List<EscrowState> escrows(Function<EscrowsOf, EscrowPage> ledger) {
+    static List<EscrowState> escrows(Reader ledger) {
         List<EscrowState> all = new ArrayList<>();
-        for (int tag : List.of(Ledger.TAG, TAG)) {
-            long after = 0;
-            while (all.addAll(ledger.apply(new EscrowsOf(tag, after)).escrows())) {
-                after = all.get(all.size() - 1).id().number();
+        for (Asset asset : ledger.read(new ListAssets(Optional.empty()))) {
+            for (int tag : List.of(Ledger.TAG, TAG)) {
+                Optional<Long> after = Optional.of(0L);
+                while (after.isPresent()) {
+                    EscrowPage page = ledger.read(new EscrowsOf(tag, after.get()).in(asset.name()));
+                    all.addAll(page.escrows());
+                    after = page.next();
+                }
             }
         }
+        all.sort(Comparator.comparing(EscrowState::id));
         return all;
     }
 }

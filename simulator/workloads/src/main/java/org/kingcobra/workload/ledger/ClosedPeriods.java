@@ -22,10 +22,12 @@ final class ClosedPeriods {
 
     private final Map<Question, Object> answers = new LinkedHashMap<>();
 
-    /** A service sees what the authority sees. */
+    /** A service sees what the authority sees. An issuer may be replaced, so only its own account counts. */
     void remember(ModelReader reader, Query<?> query, Object answer) {
-        if (query instanceof BalanceAt
-                || (query instanceof StatementOf period && period.until().isPresent())) {
+        if ((query instanceof BalanceAt past && reader.seesInFull(past.account()))
+                || (query instanceof StatementOf period
+                        && period.until().isPresent()
+                        && reader.seesInFull(period.account()))) {
             compare(new Question(reader.isService() ? ClientId.AUTHORITY : reader.client(), query), answer);
         }
     }
@@ -34,7 +36,7 @@ final class ClosedPeriods {
     void askAgain(LedgerView ledger) {
         for (Question question : List.copyOf(answers.keySet())) {
             Reply reply = ledger.reply(question.reader, question.query);
-            if (reply.statusName().equals(LedgerStatus.BEYOND_RETENTION.name())) {
+            if (reply.is(LedgerStatus.BEYOND_RETENTION) || ledger.isRevoked(question.reader)) {
                 answers.remove(question);
             } else {
                 Answer<?> answer = NamedRequest.answer(question.query, reply);

@@ -40,7 +40,7 @@ final class LedgerAudit {
     }
 
     private List<ClientId> readers(LedgerView ledger) {
-        return Stream.concat(clients.stream(), Stream.of(LedgerSetup.VIEWER.id()))
+        return Stream.concat(clients.stream(), Stream.of(LedgerSetup.VIEWER.id(), LedgerSetup.CUSTOMER.id()))
                 .filter(ledger.state()::permits)
                 .toList();
     }
@@ -54,11 +54,13 @@ final class LedgerAudit {
                     .flatMap(account -> queries.all(account).stream())
                     .distinct()
                     .forEach(query -> read(reader, query, ledger));
-            read(reader, new StatementOf(reader, 0), ledger);
-            model.accounts.linesOf(reader).stream()
-                    .map(line -> line.payment().time())
-                    .distinct()
-                    .forEach(time -> read(reader, new BalanceAt(reader, time), ledger));
+            for (String asset : model.assets.defined.keySet()) {
+                read(reader, new StatementOf(reader, 0).in(asset), ledger);
+                model.accounts.linesOf(new ModelAccount(reader, asset)).stream()
+                        .map(line -> line.payment().time())
+                        .distinct()
+                        .forEach(time -> read(reader, new BalanceAt(reader, time).in(asset), ledger));
+            }
         }
         if (!readers.isEmpty()) {
             ClientId reader = random.pick(readers);
@@ -68,7 +70,9 @@ final class LedgerAudit {
         // These pages have every payment within the retention.
         List<Long> kept = List.copyOf(model.retention.kept.keySet());
         for (int i = 0; i < kept.size(); i += LedgerQueries.PAGE_PAYMENTS) {
-            read(ClientId.AUTHORITY, new HopsAfter(kept.get(i) - 1), ledger);
+            for (String asset : model.assets.defined.keySet()) {
+                read(ClientId.AUTHORITY, new HopsAfter(kept.get(i) - 1).in(asset), ledger);
+            }
         }
         model.closedPeriods.askAgain(ledger);
     }
@@ -86,7 +90,9 @@ final class LedgerAudit {
                 ClientId.AUTHORITY,
                 random.below(4) == 0
                         ? new StatementOf(event.account(), 0, Optional.empty(), now)
-                        : new BalanceAt(event.account(), ledger.now()),
+                                .in(event.payment().asset())
+                        : new BalanceAt(event.account(), ledger.now())
+                                .in(event.payment().asset()),
                 ledger);
     }
 

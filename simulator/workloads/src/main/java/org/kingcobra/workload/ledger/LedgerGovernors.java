@@ -1,6 +1,7 @@
 package org.kingcobra.workload.ledger;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,10 +13,12 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.ClientRequests.AssignRole;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
+import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -23,18 +26,20 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.sim.internal.kernel.Keys;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The clients with an office. They permit and fund the others, change the retention, and otherwise act like any client. */
+/** The clients with an office. They permit and fund the others, change the retention, revoke a customer, vote, and otherwise act like any client. */
 final class LedgerGovernors {
     private static final String FIRST = "north";
     private static final String SECOND = "south";
-    private static final List<String> PARTIES = List.of(FIRST, SECOND);
+    static final List<String> PARTIES = List.of(FIRST, SECOND);
 
     private final Setting setting;
     private final LedgerSetup setup;
+    private final ModelVotes votes;
     private final RandomStream random;
     private final Configuration first;
     private final boolean isMintACustomer;
@@ -47,15 +52,23 @@ final class LedgerGovernors {
     private ByteString proposed = ByteString.EMPTY;
     /** Its number, while the second party has yet to approve it; otherwise 0. */
     private long openProposal;
+    /** Whether the latest request about the customer was a permit. */
+    private boolean hasPermitted;
 
-    LedgerGovernors(Setting setting, LedgerSetup setup) {
+    LedgerGovernors(Setting setting, LedgerModel model) {
         this.setting = setting;
-        this.setup = setup;
+        setup = model.setup;
+        votes = model.votes;
         random = LedgerSetup.random(setting, "governors");
+        // A run verifies only the signatures of keys that it knows, and a permit needs the key's consent.
+        if (setting.signatures() instanceof Keys keys) {
+            List.of(LedgerSetup.VIEWER, LedgerSetup.CUSTOMER).forEach(keys::known);
+        }
         first = ConfigurationChain.of(setting.genesis()).newest();
         first.authority()
                 .ifPresent(authority -> settingUp.addAll(authority.keysByParty().values()));
         setting.clients().stream().limit(1).forEach(settingUp::add);
+        hasPermitted = !first.parties().isEmpty();
         isMintACustomer = random.below(3) == 0;
         changesRetention = random.below(3) > 0;
     }
@@ -71,7 +84,9 @@ final class LedgerGovernors {
 
     Actor actor(int client, RandomStream own, LedgerRequestGenerator requests) {
         ClientId me = setting.clients().get(client);
-        IntFunction<RequestedOperation> script = number -> changeOfRetention(me)
+        IntFunction<RequestedOperation> script = number -> approvalOfIssuing(me)
+                .or(() -> changeOfRetention(me))
+                .or(() -> changeOfPermit(me))
                 .orElseGet(
                         () -> RequestedOperation.of(settingUp.isEmpty() ? requests.next(client) : requests.query(me)));
         return settingUp.contains(me)
@@ -122,10 +137,7 @@ final class LedgerGovernors {
                 return List.of(RequestedOperation.of(requests.query(me)));
             }
             hasMinted = true;
-            return setting.clients().stream()
-                    .map(requests::mint)
-                    .map(RequestedOperation::of)
-                    .toList();
+            return requests.founding().stream().map(RequestedOperation::of).toList();
         }
 
         @Override
@@ -159,6 +171,7 @@ final class LedgerGovernors {
             }
         }
         if (party.equals(SECOND)) {
+            permits.add(RequestedOperation.of(permit(LedgerSetup.CUSTOMER, party)));
             permits.add(RequestedOperation.of(permit(LedgerSetup.VIEWER, party)));
             permits.add(RequestedOperation.of(new AssignRole(LedgerSetup.VIEWER.id(), Permit.Role.VIEWER)));
         }
@@ -167,6 +180,42 @@ final class LedgerGovernors {
 
     private PermitClient permit(Identity key, String party) {
         return PermitClient.signedBy(key, setup.group(), party, Permit.KeyRecovery.NONE);
+    }
+
+    /** The second party, or the owner, revokes its customer and permits it again. */
+    private Optional<RequestedOperation> changeOfPermit(ClientId me) {
+        String party = first.parties().getOrDefault(me, "");
+        if (!settingUp.isEmpty()
+                || !first.isAuthorityKey(me)
+                || party.equals(FIRST)
+                || random.below(hasPermitted ? 6 : 24) > 0) {
+            return Optional.empty();
+        }
+        hasPermitted = !hasPermitted;
+        return Optional.of(
+                hasPermitted
+                        ? RequestedOperation.of(permit(LedgerSetup.CUSTOMER, party))
+                        : RequestedOperation.of(new RevokeClient(LedgerSetup.CUSTOMER.id())));
+    }
+
+    /** A party approves what the other has asked of an asset whose issuer is the authority. */
+    private Optional<RequestedOperation> approvalOfIssuing(ClientId me) {
+        Optional<Map.Entry<Long, ModelVotes.Proposal>> oldest = Optional.ofNullable(votes.waiting.firstEntry())
+                .filter(entry ->
+                        first.isAuthorityKey(me) && !entry.getValue().proposer().equals(me));
+        oldest.ifPresent(entry -> votes.waiting.remove(entry.getKey()));
+        return oldest.map(entry -> approve(entry.getValue().request(), entry.getKey()));
+    }
+
+    /** The request to a service that a command to the core proposes or approves. */
+    static Optional<ByteString> requestIn(ByteString command) {
+        try {
+            return AuthorityCommands.Command.decode(
+                            CoreCommandProto.parseFrom(command).getAuthority().toByteString())
+                    .request();
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
     }
 
     private Optional<RequestedOperation> changeOfRetention(ClientId me) {
@@ -190,8 +239,12 @@ final class LedgerGovernors {
     }
 
     private RequestedOperation approve(long proposal) {
+        return approve(proposed, proposal);
+    }
+
+    private RequestedOperation approve(ByteString request, long proposal) {
         return new RequestedOperation(
                 AuthorityCommands.TAG,
-                AuthorityCommands.request(proposed).approving(proposal).in(first.number()));
+                AuthorityCommands.request(request).approving(proposal).in(first.number()));
     }
 }

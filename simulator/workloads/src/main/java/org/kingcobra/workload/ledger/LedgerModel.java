@@ -20,12 +20,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
@@ -33,7 +35,10 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.ChangeAsset;
 import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
+import org.kingcobra.mac.LedgerCommands.MakeCoin;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
@@ -46,6 +51,7 @@ import org.kingcobra.mac.LedgerEvents.Posted;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerEvents.Sent;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.AssetsOf;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.CoinCondition;
@@ -57,6 +63,8 @@ import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.ListAssets;
+import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
@@ -66,6 +74,7 @@ import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
+import org.kingcobra.workload.ledger.ModelPayments.Debit;
 
 /** The specification of the ledger. It has one rule for each request, and compares the money after every operation. */
 final class LedgerModel {
@@ -74,12 +83,15 @@ final class LedgerModel {
 
     final LedgerSetup setup;
     final ModelRetention retention;
+    final ModelAssets assets;
     final ModelAccounts accounts;
     final ModelCoins coins;
+    final ModelPayments payments;
     final ModelTrails trails;
     final ModelEscrows escrows;
     final ModelContracts contracts;
     final ClosedPeriods closedPeriods = new ClosedPeriods();
+    final ModelVotes votes = new ModelVotes();
     final LedgerAudit audit;
     /** The readers whose answers the model has confirmed, for each type of query that has a rule. */
     final Map<String, Set<ModelReader.Role>> confirmed = new TreeMap<>();
@@ -98,21 +110,36 @@ final class LedgerModel {
     LedgerModel(LedgerSetup setup) {
         this.setup = setup;
         retention = new ModelRetention(setup);
-        accounts = new ModelAccounts(setup, retention);
+        assets = new ModelAssets(setup);
+        accounts = new ModelAccounts(assets, retention);
         coins = new ModelCoins(accounts);
+        payments = new ModelPayments(setup, assets, accounts, coins);
         trails = new ModelTrails(accounts, coins, retention);
         escrows = new ModelEscrows(setup, accounts, notices);
         contracts = new ModelContracts(setup, this);
-        defineRules(new ModelPayments(setup, accounts, coins));
+        defineRules();
         defineQueries();
         audit = new LedgerAudit(this);
     }
 
-    private void defineRules(ModelPayments payments) {
-        rule(Mint.class, payments::mint);
-        rule(MintAmount.class, (mint, step) -> payments.mint(new Mint(mint.amount(), 1, mint.receiver()), step));
-        rule(Money.Grant.class, payments::grant);
-        rule(Money.Pay.class, (pay, step) -> payments.pay(step.client, pay, step));
+    private void defineRules() {
+        rule(DefineAsset.class, assets::define);
+        rule(ChangeAsset.class, assets::change);
+        ruleForIssuer(Mint.class, Mint::assetName, payments::mint);
+        ruleForIssuer(
+                MintAmount.class,
+                MintAmount::assetName,
+                (mint, step) -> payments.mint(new Mint(mint.amount(), 1, mint.receiver()).in(mint.assetName()), step));
+        ruleForIssuer(Money.Grant.class, Money.Grant::assetName, assets::grant);
+        ruleForIssuer(Money.Freeze.class, Money.Freeze::assetName, payments::freeze);
+        ruleForIssuer(
+                Money.PayFor.class,
+                order -> order.pay().assetName(),
+                (order, step) ->
+                        payments.pay(payments.onBehalfOf(order.payer(), order.pay(), step), order.pay(), step));
+        rule(Money.Pay.class, (pay, step) -> payments.pay(Debit.ofSender(pay, step), pay, step));
+        rule(MakeCoin.class, payments::makeCoin);
+        rule(Money.Burn.class, payments::burn);
         rule(Transfer.class, payments::transfer);
         rule(Retire.class, payments::retire);
         rule(OpenEscrow.class, escrows::openEscrow);
@@ -123,24 +150,26 @@ final class LedgerModel {
         rule(Commit.class, contracts::commit);
         rule(OutcomeOf.class, contracts::outcome);
         ruleForServices(Money.PayCoins.class, payments::payCoins);
-        ruleForServices(
-                Money.PayFor.class,
-                (order, step) -> payments.pay(payments.granted(order.payer(), step), order.pay(), step));
         ruleForServices(Money.Payout.class, payments::payOut);
-        ruleForServices(Money.Burn.class, payments::burn);
-        ruleForServices(Money.Hold.class, (hold, step) -> escrows.hold(step.client, hold, step));
+
+        ruleForServices(Money.Hold.class, (hold, step) -> escrows.hold(Debit.ofSender(hold, step), hold, step));
         ruleForServices(
                 Money.HoldFor.class,
-                (order, step) -> escrows.hold(payments.granted(order.payer(), step), order.hold(), step));
+                (order, step) ->
+                        escrows.hold(payments.onBehalfOf(order.payer(), order.hold(), step), order.hold(), step));
         ruleForServices(Money.HoldCoins.class, (hold, step) -> {
-            long value = coins.requireFree(step.client, hold.coins(), step);
-            return escrows.hold(step.client, new Money.Hold(hold.payee(), value), step);
+            Debit debit = Debit.ofSender(hold, step);
+            long value = coins.requireFree(debit.account(), hold.coins(), step);
+            return escrows.hold(debit, new Money.Hold(hold.payee(), value).in(hold.assetName()), step);
         });
         ruleForServices(Money.ReleasePart.class, escrows::releasePart);
     }
 
     private void defineQueries() {
-        query(TotalSupply.class, (query, step) -> accounts.supply());
+        query(LookUpAsset.class, (query, step) -> assets.require(query.name(), step));
+        query(ListAssets.class, (query, step) -> assets.page(query));
+        query(AssetsOf.class, accounts::assetsOf);
+        query(TotalSupply.class, (query, step) -> accounts.supply(assets.require(query.assetName(), step)));
         query(BalancesOf.class, accounts::balancesOf);
         query(BalanceAt.class, accounts::balanceAt);
         query(StatementOf.class, accounts::statement);
@@ -201,6 +230,32 @@ final class LedgerModel {
         });
     }
 
+    /** If the issuer is the authority, a client's request is a vote. */
+    private <Q extends Request<R>, R> void ruleForIssuer(
+            Class<Q> type, Function<Q, String> asset, BiFunction<Q, LedgerStep, R> rule) {
+        rule(type, (request, step) -> {
+            ClientId issuer = assets.require(asset.apply(request), step).issuer();
+            if (!issuer.equals(ClientId.AUTHORITY) || step.isOfService || step.client.equals(issuer)) {
+                return rule.apply(request, step);
+            } else if (!step.ledger.state().configuration().isAuthorityKey(step.client)) {
+                step.require(false, CoreStatus.NOT_THE_AUTHORITY);
+                step.accept();
+            }
+            if (!votes.count(NamedRequest.payloadOf(request), step.client, step.reply, step.ledger)) {
+                throw new LedgerStep.RightlyRefusedException();
+            }
+            return rule.apply(request, new LedgerStep(reader(issuer, step.ledger), timeMicros, step.reply));
+        });
+    }
+
+    /** Judges the request of an issuer that another party's approval has run. */
+    private void followApproval(ClientId voter, ByteString payload, Reply reply, LedgerView ledger) {
+        LedgerGovernors.requestIn(payload)
+                .filter(request -> votes.isProposed(request) && votes.count(request, voter, reply, ledger))
+                .ifPresent(request ->
+                        judge(request, new LedgerStep(reader(ClientId.AUTHORITY, ledger), timeMicros, reply)));
+    }
+
     /** Bytes without a rule must move nothing. */
     private void judge(ByteString payload, LedgerStep step) {
         NamedRequest.decode(payload)
@@ -227,13 +282,13 @@ final class LedgerModel {
     }
 
     ModelReader reader(ClientId client, LedgerView ledger) {
-        return ModelReader.of(client, setup.configuration().mint(), ledger);
+        return ModelReader.of(client, assets, ledger);
     }
 
     /** Judges a client's request to the ledger, or the requests that the cashier has passed on for it. */
     void followRequest(ClientId client, ByteString payload, Reply reply, LedgerView ledger) {
-        ModelReader caller = new ModelReader(ModelReader.Role.CALLING_SERVICE, client, ledger);
-        ModelReader asker = new ModelReader(ModelReader.Role.ASKING_SERVICE, client, ledger);
+        ModelReader caller = new ModelReader(ModelReader.Role.CALLING_SERVICE, client, assets, ledger);
+        ModelReader asker = new ModelReader(ModelReader.Role.ASKING_SERVICE, client, assets, ledger);
         judge(payload, new LedgerStep(reader(client, ledger), timeMicros, reply));
         NamedRequest.decode(payload, Cashier.PassOn.class)
                 .ifPresent(order -> judge(order.request(), new LedgerStep(caller, timeMicros, inner(order, reply))));
@@ -294,6 +349,9 @@ final class LedgerModel {
                     && !reply.is(CoreStatus.CLIENT_NOT_PERMITTED)) {
                 audit.clients.add(id.client());
                 followRequest(id.client(), operation.payload(), reply, ledger);
+            } else if (operation.service() == AuthorityCommands.TAG
+                    && ledger.state().configuration().isAuthorityKey(id.client())) {
+                followApproval(id.client(), operation.payload(), reply, ledger);
             } else if (events.isEmpty() && !hasRunLedgerTimer) {
                 return;
             }
@@ -315,7 +373,7 @@ final class LedgerModel {
                 pendingTimers--;
                 escrows.follow(ran.before().escrows(), timeMicros, 0);
                 retention.followRemovals(ran.before().oldestPayment(), now());
-                ModelReader caller = new ModelReader(ModelReader.Role.CALLING_SERVICE, ran.client(), ledger);
+                ModelReader caller = new ModelReader(ModelReader.Role.CALLING_SERVICE, ran.client(), assets, ledger);
                 judge(ran.request(), new LedgerStep(caller, ran.dueMicros(), ran.reply()));
             }
         }
@@ -346,7 +404,9 @@ final class LedgerModel {
             check(notices.isEmpty(), "no service has heard %s", notices);
             escrows.follow(
                     Cashier.escrows(ledger::read), timeMicros, ledger.state().nextDueMicros());
-            expect("the supply", accounts.supply(), ledger.read(new TotalSupply()));
+            expect("the assets", List.copyOf(assets.defined.values()), ledger.read(new ListAssets(Optional.empty())));
+            assets.defined.forEach((name, asset) ->
+                    expect("the supply of " + name, accounts.supply(asset), ledger.read(new TotalSupply().in(name))));
             coins.follow(ledger);
             escrows.lockedCoins
                     .values()

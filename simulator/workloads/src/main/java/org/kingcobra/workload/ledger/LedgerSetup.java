@@ -27,13 +27,16 @@ record LedgerSetup(Digest group, LedgerConfiguration configuration, long storage
     /** It only reads. In a group of parties, one of them gives it the role of a viewer. */
     static final Identity VIEWER = ServiceHarness.identity("viewer");
 
-    /** The first client is the mint. */
+    /** It sends nothing, so its revocation stalls no client. Others pay it, take its money and bring its signatures. */
+    static final Identity CUSTOMER = ServiceHarness.identity("customer");
+
+    /** The first client administers the ledger, and is the first issuer of its first asset. */
     static LedgerSetup of(Setting setting) {
         RandomStream random = random(setting, "setup");
         long tickMicros = Math.max(10_000, setting.clockMicros());
         Duration tick = Duration.of(tickMicros, ChronoUnit.MICROS);
         // Parties have shares of the capacity.
-        long smallBytes = setting.genesis().charter().parties().isEmpty() ? 24L << 10 : 96L << 10;
+        long smallBytes = setting.genesis().charter().parties().isEmpty() ? 36L << 10 : 128L << 10;
         return new LedgerSetup(
                 setting.genesis().groupId(),
                 new LedgerConfiguration(
@@ -42,7 +45,7 @@ record LedgerSetup(Digest group, LedgerConfiguration configuration, long storage
                         tick.multipliedBy(30),
                         retention(tickMicros, random),
                         new ProofOfWork(random.below(8) == 0 ? 1 : 0),
-                        List.of()),
+                        random(setting, "grants").below(3) == 0 ? List.of() : List.of(Cashier.TAG)),
                 random.below(2) == 0 ? AMPLE_BYTES : random.pick(List.of(1L, 2L)) * smallBytes,
                 tickMicros);
     }

@@ -12,6 +12,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Payment.Kind;
 import org.kingcobra.workload.consortium.InvariantViolationException;
@@ -28,9 +29,10 @@ final class LedgerStep {
 
     final ModelReader reader;
     final LedgerView ledger;
-    private final Reply reply;
+    final Reply reply;
     private final Set<String> reasons = new TreeSet<>();
     private boolean mayLackStorage;
+    private boolean needsQuota;
 
     /** Leaves a rule whose request was rightly refused, before the rule has changed the model. */
     static final class RightlyRefusedException extends RuntimeException {
@@ -52,9 +54,27 @@ final class LedgerStep {
         }
     }
 
-    /** This workload revokes nobody, so the group knows exactly the keys that it serves. */
+    /** The group knows the keys that it serves, and those that it has revoked. */
     void requireKnown(ClientId payee) {
-        require(payee.equals(Cashier.ACCOUNT) || ledger.state().permits(payee), LedgerStatus.PAYEE_UNKNOWN);
+        require(
+                payee.equals(Cashier.ACCOUNT) || ledger.state().permits(payee) || ledger.isRevoked(payee),
+                LedgerStatus.PAYEE_UNKNOWN);
+    }
+
+    /** A revoked client gets only what it is owed. */
+    void requirePayee(ClientId payee) {
+        requireKnown(payee);
+        require(!ledger.isRevoked(payee), LedgerStatus.RECEIVER_REVOKED);
+    }
+
+    /** Returns the holder's account in the asset that the request names. */
+    ModelAccount account(ClientId holder, Asset.Named<?> request) {
+        return new ModelAccount(holder, asset(request));
+    }
+
+    String asset(Asset.Named<?> request) {
+        require(reader.assets().defined.containsKey(request.assetName()), LedgerStatus.ASSET_UNKNOWN);
+        return request.assetName();
     }
 
     /** Returns a value without which the rule cannot go on. */
@@ -66,18 +86,25 @@ final class LedgerStep {
         return requireNonNull(value);
     }
 
-    /** The request is a new payment or hold. No other request may be refused by a quota, and none for its cost. */
+    /** The request is a new payment, hold, asset or grant. No other request may be refused by a quota, and none for its cost. */
     void takesStorage(LedgerSetup setup) {
+        mayBeRefusedStorage(setup);
+        needsQuota = mayLackStorage;
+    }
+
+    /** Only a part of the request needs room, so it may end above the capacity. */
+    void mayBeRefusedStorage(LedgerSetup setup) {
         mayLackStorage = setup.hasSmallStorage();
     }
 
     /** Whether a full quota would have had to refuse the request. */
     boolean needsQuota() {
-        return mayLackStorage;
+        return needsQuota;
     }
 
-    void requireVisible(ClientId account) {
-        require(reader.sees(account), CoreStatus.NOT_A_READER);
+    ModelAccount requireVisible(ModelAccount account) {
+        require(reader.sees(account.holder(), account.asset()), CoreStatus.NOT_A_READER);
+        return account;
     }
 
     /** This counts against the present, also in a late timer. */

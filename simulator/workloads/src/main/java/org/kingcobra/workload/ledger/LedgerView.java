@@ -5,17 +5,23 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.ClientRequests.PermitOf;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.util.text.DurationText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /** The real ledger between two operations. */
@@ -51,6 +57,30 @@ record LedgerView(BatchExecutor state) {
                 .findFirst()
                 .flatMap(setting -> DurationText.parse(setting.value()))
                 .orElseThrow();
+    }
+
+    /** A revoked client still belongs to its party. */
+    Optional<String> partyOf(ClientId key) {
+        return state.requester(key)
+                .party()
+                .or(() -> endedPermit(key).map(Permit::party).filter(party -> !party.isEmpty()));
+    }
+
+    boolean isRevoked(ClientId key) {
+        return endedPermit(key).isPresent();
+    }
+
+    private Optional<Permit> endedPermit(ClientId key) {
+        return key.isKeyless() || state.permits(key) ? Optional.empty() : permit(key);
+    }
+
+    Optional<Permit> permit(ClientId key) {
+        return ask(new PermitOf(key)).value().flatMap(permit -> permit);
+    }
+
+    /** The payments of all assets, with their references. */
+    List<Hop> hopsAfter(long payment) {
+        return state.service(LedgerService.class).hopsAfter(payment);
     }
 
     long storedBytes() {

@@ -51,7 +51,7 @@ public final class LedgerWorkload implements Workload {
 
     static Session begin(Setting setting, LedgerModel model) {
         LedgerSetup setup = model.setup;
-        LedgerGovernors governors = new LedgerGovernors(setting, setup);
+        LedgerGovernors governors = new LedgerGovernors(setting, model);
         LedgerRequestGenerator requests = new LedgerRequestGenerator(setting, setup, model);
         return new Session() {
             @Override

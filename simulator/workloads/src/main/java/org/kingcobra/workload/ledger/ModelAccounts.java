@@ -3,6 +3,7 @@ package org.kingcobra.workload.ledger;
 import static org.kingcobra.workload.ledger.LedgerStep.check;
 import static org.kingcobra.workload.ledger.LedgerStep.expect;
 
+import com.google.common.collect.Maps;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,10 +17,13 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerEvents.Posted;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerEvents.Sent;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.AssetBalance;
+import org.kingcobra.mac.LedgerQueries.AssetsOf;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
@@ -39,63 +43,89 @@ import org.kingcobra.mac.Supply;
 final class ModelAccounts {
     private static final Balance NOTHING = new Balance(0, 0);
 
-    final Map<ClientId, Balance> balances = new TreeMap<>();
+    /** They do not show a freeze. */
+    final Map<ModelAccount, Balance> balances = new TreeMap<>();
+    /** The issuer or service that has frozen each frozen account. */
+    final Map<ModelAccount, ClientId> freezers = new TreeMap<>();
     /** All payments except splits and merges, including those that the ledger has forgotten. */
     final TreeMap<Long, Payment> payments = new TreeMap<>();
-    /** The keys whose money the current operation has moved. */
-    final Set<ClientId> touched = new TreeSet<>();
+    /** The accounts whose money the current operation has moved. */
+    final Set<ModelAccount> touched = new TreeSet<>();
     /** The events that the ledger has published, and that no rule has explained yet. */
     final ArrayDeque<Posted> announced = new ArrayDeque<>();
     /** One event for each line of a statement, oldest first. */
     final List<Posted> events = new ArrayList<>();
 
-    private final LedgerSetup setup;
+    private final ModelAssets assets;
     private final ModelRetention retention;
-    private final Map<ClientId, List<StatementLine>> lines = new TreeMap<>();
-    private long minted;
-    private long retired;
+    private final Map<ModelAccount, List<StatementLine>> lines = new TreeMap<>();
+    private final Map<String, Long> minted = new TreeMap<>();
+    private final Map<String, Long> retired = new TreeMap<>();
 
-    ModelAccounts(LedgerSetup setup, ModelRetention retention) {
+    ModelAccounts(ModelAssets assets, ModelRetention retention) {
+        this.assets = assets;
         this.retention = retention;
-        this.setup = setup;
     }
 
-    Balance balance(ClientId key) {
-        return balances.getOrDefault(key, NOTHING);
+    Balance balance(ModelAccount key) {
+        Balance amounts = balances.getOrDefault(key, NOTHING);
+        return new Balance(amounts.value(), amounts.escrowed(), freezers.containsKey(key));
     }
 
-    private long total(ClientId key) {
+    private long total(ModelAccount key) {
         return balance(key).value() + balance(key).escrowed();
     }
 
-    Supply supply() {
-        long escrowed = balances.values().stream().mapToLong(Balance::escrowed).sum();
-        return new Supply(setup.configuration().supplyCap(), minted, minted - retired - escrowed, escrowed, retired);
+    /** A cap that was lowered takes no money away. */
+    Supply supply(Asset asset) {
+        long made = minted.getOrDefault(asset.name(), 0L);
+        long gone = retired.getOrDefault(asset.name(), 0L);
+        long escrowed = Maps.filterKeys(balances, key -> key.asset().equals(asset.name())).values().stream()
+                .mapToLong(Balance::escrowed)
+                .sum();
+        return new Supply(Math.max(asset.cap(), made - gone), made, made - gone - escrowed, escrowed, gone);
     }
 
     /** The balance alone decides whether a payer can pay. */
-    void requireFunds(ClientId payer, long amount, LedgerStep step) {
+    void requireFunds(ModelAccount payer, long amount, LedgerStep step) {
         step.require(amount > 0 || (amount == 0 && step.isOfService), LedgerStatus.AMOUNT_NOT_POSITIVE);
         step.require(amount <= balance(payer).value(), LedgerStatus.INSUFFICIENT_FUNDS);
     }
 
-    /** A debt to an existing account is always paid. */
+    /**
+     * The two rules for blocked accounts. The free value of a revoked client never falls, and that of a frozen account
+     * only at the request of the one that froze it.
+     *
+     * @param fall the amount by which the whole request lowers the free value
+     * @param taker the issuer or service that takes the money by its own right
+     */
+    void requireUnblocked(ModelAccount key, long fall, Optional<ClientId> taker, LedgerStep step) {
+        if (fall > 0) {
+            step.require(!step.ledger.isRevoked(key.holder()), LedgerStatus.PAYER_REVOKED);
+            step.require(
+                    !freezers.containsKey(key) || taker.equals(Optional.of(freezers.get(key))),
+                    LedgerStatus.ACCOUNT_FROZEN);
+        }
+    }
+
+    /** A debt to the holder of an account is always paid. */
     void requireCreditor(ClientId payee, long amount, LedgerStep step) {
-        if (amount > 0 && !balances.containsKey(payee)) {
+        if (amount > 0
+                && balances.keySet().stream().noneMatch(key -> key.holder().equals(payee))) {
             step.requireKnown(payee);
         }
     }
 
-    void open(ClientId payee) {
-        balances.putIfAbsent(payee, NOTHING);
+    void open(ModelAccount key) {
+        balances.putIfAbsent(key, NOTHING);
     }
 
     /** Locks an amount, or unlocks it if it is negative. */
-    void lock(ClientId key, long amount) {
+    void lock(ModelAccount key, long amount) {
         add(key, -amount, amount);
     }
 
-    private void add(ClientId key, long free, long escrowed) {
+    private void add(ModelAccount key, long free, long escrowed) {
         if (free != 0) {
             balances.put(
                     key, new Balance(balance(key).value() + free, balance(key).escrowed() + escrowed));
@@ -104,7 +134,7 @@ final class ModelAccounts {
     }
 
     /** Books a payment at the group's agreed time, even in a late timer. Only its number is the ledger's choice. */
-    Payment pay(Kind kind, ClientId from, Money.Pay pay, LedgerStep step) {
+    Payment pay(Kind kind, ModelAccount from, Money.Pay pay, LedgerStep step) {
         step.accept();
         ClientId to = pay.to();
         long amount = pay.amount();
@@ -114,11 +144,12 @@ final class ModelAccounts {
         Payment payment = new Payment(
                 number,
                 step.ledger.now(),
-                from,
+                from.holder(),
                 to,
                 amount,
                 Optional.of(pay.reference().orElse("")),
-                kind);
+                kind,
+                from.asset());
         if (amount == 0) {
             return payment;
         }
@@ -128,16 +159,16 @@ final class ModelAccounts {
                 Optional.ofNullable(announced.peek()).map(Posted::payment));
         check(payments.ceilingKey(number) == null, "the number of %s does not ascend", payment);
         if (kind == Kind.MINTED) {
-            minted += amount;
+            minted.merge(from.asset(), amount, Long::sum);
         } else {
             add(from, -amount, 0);
         }
         if (kind == Kind.RETIRED) {
-            retired += amount;
+            retired.merge(from.asset(), amount, Long::sum);
         } else {
-            add(to, amount, 0);
+            add(from.of(to), amount, 0);
         }
-        accountsOf(payment).forEach(key -> addLine(key, payment));
+        accountsOf(payment).forEach(key -> addLine(from.of(key), payment));
         payments.put(number, payment);
         retention.kept.put(number, payment);
         return payment;
@@ -154,10 +185,10 @@ final class ModelAccounts {
         };
     }
 
-    private void addLine(ClientId key, Payment payment) {
+    private void addLine(ModelAccount key, Payment payment) {
         long line = linesOf(key).size() + 1L;
         linesOf(key).add(new StatementLine(line, payment, total(key)));
-        Posted event = payment.kind() != Kind.RETIRED && key.equals(payment.to())
+        Posted event = payment.kind() != Kind.RETIRED && key.holder().equals(payment.to())
                 ? new Received(payment, line, total(key))
                 : new Sent(payment, line, total(key));
         expect("the event of a line", Optional.of(event), Optional.ofNullable(announced.poll()));
@@ -165,28 +196,47 @@ final class ModelAccounts {
     }
 
     static String topicOf(Posted event) {
-        return NamedRequest.topic(event.getClass(), event.account().toHex());
+        return NamedRequest.topic(
+                event.getClass(),
+                Posted.subject(event.account(), event.payment().asset()));
     }
 
-    Payment retire(ClientId holder, long amount, LedgerStep step) {
-        return pay(Kind.RETIRED, holder, new Money.Pay(setup.configuration().mint(), amount), step);
+    Payment retire(ModelAccount holder, long amount, LedgerStep step) {
+        requireUnblocked(holder, amount, Optional.empty(), step);
+        step.accept();
+        return pay(
+                Kind.RETIRED,
+                holder,
+                new Money.Pay(assets.require(holder.asset(), step).issuer(), amount),
+                step);
     }
 
-    List<StatementLine> linesOf(ClientId key) {
+    List<StatementLine> linesOf(ModelAccount key) {
         return lines.computeIfAbsent(key, any -> new ArrayList<>());
     }
 
     List<Balance> balancesOf(BalancesOf query, LedgerStep step) {
-        query.participants().forEach(step::requireVisible);
-        return query.participants().stream().map(this::balance).toList();
+        return query.participants().stream()
+                .map(holder -> balance(step.requireVisible(step.account(holder, query))))
+                .toList();
+    }
+
+    /** An issuer does not learn which other assets a holder has. */
+    List<AssetBalance> assetsOf(AssetsOf query, LedgerStep step) {
+        step.require(step.reader.seesInFull(query.holder()), CoreStatus.NOT_A_READER);
+        return balances.keySet().stream()
+                .filter(key -> key.holder().equals(query.holder())
+                        && key.asset().compareTo(query.after().orElse("")) > 0)
+                .limit(LedgerQueries.PAGE_PAYMENTS)
+                .map(key -> new AssetBalance(assets.require(key.asset(), step), balance(key)))
+                .toList();
     }
 
     Statement statement(StatementOf query, LedgerStep step) {
-        step.requireVisible(query.account());
+        ModelAccount account = step.requireVisible(step.account(query.account(), query));
         query.from().ifPresent(step::requireReached);
-        List<StatementLine> period = query.until()
-                .map(until -> linesBefore(query.account(), until, step))
-                .orElse(linesOf(query.account()));
+        List<StatementLine> period =
+                query.until().map(until -> linesBefore(account, until, step)).orElse(linesOf(account));
         List<StatementLine> page = new ArrayList<>();
         boolean hasGap = false;
         for (StatementLine line : period) {
@@ -203,12 +253,12 @@ final class ModelAccounts {
     }
 
     long balanceAt(BalanceAt query, LedgerStep step) {
-        step.requireVisible(query.account());
-        return balanceAfter(linesBefore(query.account(), query.time(), step));
+        ModelAccount account = step.requireVisible(step.account(query.account(), query));
+        return balanceAfter(linesBefore(account, query.time(), step));
     }
 
     /** The ledger can close a period once its end has come, and while it keeps all later lines. */
-    private List<StatementLine> linesBefore(ClientId account, Instant end, LedgerStep step) {
+    private List<StatementLine> linesBefore(ModelAccount account, Instant end, LedgerStep step) {
         step.requireReached(end);
         List<StatementLine> all = linesOf(account);
         int count = (int)
@@ -228,18 +278,27 @@ final class ModelAccounts {
     }
 
     PaymentPage recent(RecentPayments query, LedgerStep step) {
-        query.account().ifPresent(step::requireVisible);
+        String asset = step.asset(query);
+        query.account().ifPresent(holder -> step.requireVisible(new ModelAccount(holder, asset)));
+        boolean pagesThroughAll = query.account().isEmpty() && step.reader.pagesThroughAll(asset);
         List<Payment> page = retention.kept.descendingMap().values().stream()
                 .filter(payment -> query.before() == 0 || payment.number() < query.before())
-                .filter(payment ->
-                        query.account().map(accountsOf(payment)::contains).orElseGet(() -> step.reader.lists(payment)))
+                .filter(payment -> pagesThroughAll
+                        || (payment.asset().equals(asset)
+                                && query.account()
+                                        .map(accountsOf(payment)::contains)
+                                        .orElseGet(() -> step.reader.lists(payment))))
                 .limit(LedgerQueries.PAGE_PAYMENTS)
-                .map(step.reader::view)
                 .toList();
-        return new PaymentPage(page, lastIfFull(page).map(Payment::number));
+        return new PaymentPage(
+                page.stream()
+                        .filter(payment -> payment.asset().equals(asset))
+                        .map(step.reader::view)
+                        .toList(),
+                lastIfFull(page).map(Payment::number));
     }
 
-    /** A page is full of entries that its reader may see, so nobody pages through the data of others. */
+    /** A page is full of entries that its reader may see, so no customer or party pages through the data of others. */
     static <T> Optional<T> lastIfFull(List<T> page) {
         return page.stream().skip(LedgerQueries.PAGE_PAYMENTS - 1).findFirst();
     }

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
@@ -56,11 +55,11 @@ final class ModelCoins {
         return lastSerial + 1;
     }
 
-    /** A key's free coins, ascending by value. */
-    List<Coin> free(ClientId key) {
+    /** An account's free coins, ascending by value. */
+    List<Coin> free(ModelAccount key) {
         return living.entrySet().stream()
                 .filter(coin -> coin.getValue().condition() == CoinCondition.FREE
-                        && coin.getValue().holder().equals(Optional.of(key)))
+                        && accountOf(coin.getValue()).equals(key))
                 .map(coin -> new Coin(
                         coin.getKey().serial(),
                         coin.getValue().hop(),
@@ -73,15 +72,22 @@ final class ModelCoins {
         return living.getOrDefault(id, new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED, Optional.empty()));
     }
 
+    private static ModelAccount accountOf(CoinState coin) {
+        return new ModelAccount(coin.holder().orElseThrow(), coin.asset().orElseThrow());
+    }
+
+    Optional<ModelAccount> accountOf(CoinId id) {
+        return Optional.ofNullable(living.get(id)).map(coin -> accountOf(coin));
+    }
+
     List<Coin> holdings(HoldingsOf query, LedgerStep step) {
-        step.requireVisible(query.holder());
-        return free(query.holder());
+        return free(step.requireVisible(step.account(query.holder(), query)));
     }
 
     List<CoinState> holders(HoldersOf query, LedgerStep step) {
         for (CoinId id : query.coins()) {
             step.require(id.serial() <= lastSerial, LedgerStatus.COIN_UNKNOWN);
-            state(id).holder().ifPresent(step::requireVisible);
+            accountOf(id).ifPresent(step::requireVisible);
         }
         return query.coins().stream().map(this::state).toList();
     }
@@ -97,8 +103,14 @@ final class ModelCoins {
         step.require(state(id).holder().orElse(holder).equals(holder), LedgerStatus.NOT_THE_OWNER);
     }
 
-    /** Returns the value of the coins. */
-    long requireFree(ClientId holder, List<CoinId> ids, LedgerStep step) {
+    /** Returns the value of the coins, which must all be of the account's asset. */
+    long requireFree(ModelAccount account, List<CoinId> ids, LedgerStep step) {
+        ids.forEach(id -> step.require(
+                state(id).asset().orElse(account.asset()).equals(account.asset()), LedgerStatus.ASSETS_DIFFER));
+        return requireOwnAndFree(account.holder(), ids, step);
+    }
+
+    long requireOwnAndFree(ClientId holder, List<CoinId> ids, LedgerStep step) {
         step.require(!ids.isEmpty() && ids.size() <= Ledger.COINS_MAX, LedgerStatus.COIN_COUNT_OUT_OF_RANGE);
         step.require(new TreeSet<>(ids).size() == ids.size(), LedgerStatus.COIN_NAMED_TWICE);
         for (CoinId id : ids) {
@@ -109,7 +121,7 @@ final class ModelCoins {
     }
 
     void requireCurrent(Spend spend, LedgerStep step) {
-        step.requireKnown(spend.receiver());
+        step.requirePayee(spend.receiver());
         step.require(!hasMovedOn(spend), LedgerStatus.HOP_GONE_BY);
         step.require(
                 !living.containsKey(spend.coin())
@@ -123,25 +135,44 @@ final class ModelCoins {
                 : spend.coin().serial() <= lastSerial;
     }
 
-    /** Books one payment for each receiver of named coins. */
-    List<Payment> transfer(Kind kind, ClientId payer, List<Spend> spends, LedgerStep step) {
-        step.accept();
-        Map<ClientId, Long> amounts = new LinkedHashMap<>();
+    /** Applies the rules for blocked accounts to the net effect of all coins that one request moves. */
+    void requireUnblocked(List<Spend> spends, LedgerStep step) {
+        Map<ModelAccount, Long> falls = new TreeMap<>();
         for (Spend spend : spends) {
             long value = state(spend.coin()).denomination();
-            amounts.merge(spend.receiver(), value, Long::sum);
-            promise(new Coin(spend.coin().serial(), spend.hop() + 1, value), spend.receiver());
+            accountOf(spend.coin()).ifPresent(from -> {
+                falls.merge(from, value, Long::sum);
+                falls.merge(from.of(spend.receiver()), -value, Long::sum);
+            });
+        }
+        falls.forEach((key, fall) -> accounts.requireUnblocked(key, fall, Optional.empty(), step));
+    }
+
+    /** Books one payment for each receiver and asset of named coins. */
+    List<Payment> transfer(Kind kind, ClientId payer, List<Spend> spends, LedgerStep step) {
+        step.accept();
+        Map<ModelAccount, Long> amounts = new LinkedHashMap<>();
+        for (Spend spend : spends) {
+            long value = state(spend.coin()).denomination();
+            ModelAccount receiver = accountOf(spend.coin()).orElseThrow().of(spend.receiver());
+            amounts.merge(receiver, value, Long::sum);
+            promise(new Coin(spend.coin().serial(), spend.hop() + 1, value), receiver);
         }
         List<Payment> payments = new ArrayList<>();
-        amounts.forEach((to, amount) -> payments.add(accounts.pay(kind, payer, new Money.Pay(to, amount), step)));
+        amounts.forEach((to, amount) ->
+                payments.add(accounts.pay(kind, to.of(payer), new Money.Pay(to.holder(), amount), step)));
         return payments;
     }
 
-    void promise(Coin coin, ClientId receiver) {
+    void promise(Coin coin, ModelAccount receiver) {
         promised.put(
                 coin.id(),
                 new CoinState(
-                        Optional.of(receiver), coin.hop(), coin.value(), CoinCondition.FREE, Optional.of(Asset.FIRST)));
+                        Optional.of(receiver.holder()),
+                        coin.hop(),
+                        coin.value(),
+                        CoinCondition.FREE,
+                        Optional.of(receiver.asset())));
     }
 
     void follow(LedgerView ledger) {
@@ -167,38 +198,45 @@ final class ModelCoins {
         CoinState promise = promised.get(id);
         CoinState old = living.get(id);
         if (promise != null) {
-            return isReaped ? mayMerge(promise.holder().orElseThrow()) : now.equals(promise);
+            return isReaped ? mayMerge(accountOf(promise)) : now.equals(promise);
         } else if (old == null || old.equals(now)) {
             return isReaped || now.denomination() > 0;
         }
         long leastHop = old.hop() + (now.holder().equals(old.holder()) ? 0 : 1);
-        return accounts.touched.contains(old.holder().orElseThrow())
-                && (isReaped || (now.denomination() == old.denomination() && now.hop() >= leastHop));
+        return accounts.touched.contains(accountOf(old))
+                && (isReaped
+                        || (now.asset().equals(old.asset())
+                                && now.denomination() == old.denomination()
+                                && now.hop() >= leastHop));
     }
 
-    private boolean mayMerge(ClientId receiver) {
+    private boolean mayMerge(ModelAccount receiver) {
         return free(receiver).size() + promised.size() > Ledger.COINS_MAX;
     }
 
     private void compareBalances(LedgerView ledger) {
-        Map<ClientId, Balance> sums = new TreeMap<>(Maps.transformValues(accounts.balances, any -> new Balance(0, 0)));
+        Map<ModelAccount, Balance> sums =
+                new TreeMap<>(Maps.transformValues(accounts.balances, any -> new Balance(0, 0)));
         living.values()
                 .forEach(coin -> sums.merge(
-                        coin.holder().orElseThrow(),
+                        accountOf(coin),
                         coin.condition() == CoinCondition.FREE
                                 ? new Balance(coin.denomination(), 0)
                                 : new Balance(0, coin.denomination()),
                         (one, other) -> new Balance(one.value() + other.value(), one.escrowed() + other.escrowed())));
         sums.forEach((key, sum) -> check(
-                sum.equals(accounts.balance(key)),
+                sum.equals(accounts.balances.get(key)),
                 "the coins of %s should make up %s instead of %s",
                 key,
                 accounts.balance(key),
                 sum));
-        for (ClientId key : accounts.touched) {
-            List<Coin> held = ledger.read(new HoldingsOf(key));
+        for (ModelAccount key : accounts.touched) {
+            List<Coin> held = ledger.read(new HoldingsOf(key.holder()).in(key.asset()));
             expect("the holdings", free(key), held);
-            expect("the balance", List.of(accounts.balance(key)), ledger.read(new BalancesOf(List.of(key))));
+            expect(
+                    "the balance",
+                    List.of(accounts.balance(key)),
+                    ledger.read(new BalancesOf(List.of(key.holder())).in(key.asset())));
             check(
                     held.size() <= Ledger.COINS_MAX,
                     "%s has %s coins, so others choose the cost of its payments",

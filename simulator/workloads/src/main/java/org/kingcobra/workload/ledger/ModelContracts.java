@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Hop;
@@ -39,17 +40,19 @@ final class ModelContracts {
         this.model = model;
     }
 
-    /** Only a payer that has itself signed the coin away is accused. A service's payment or a merge accuses nobody. */
+    /** Only a payer that has itself signed the coin away is accused. A merge, or a payment by a service or an issuer, accuses nobody. */
     Redeemed redeem(Redeem redeem, LedgerStep step) {
         PaymentSlip slip = redeem.slip();
         Spend spend = slip.spend();
+        ModelAccount payer = step.account(slip.signer().asId(), redeem);
+        requireServed(payer.holder(), step);
         step.require(slip.isSigned(setup.group()), LedgerStatus.SLIP_NOT_SIGNED);
         step.requireKnown(spend.receiver());
         step.require(step.client.equals(spend.receiver()), LedgerStatus.NOT_THE_RECEIVER);
         step.require(step.nowMicros < slip.deadlineMicros(), LedgerStatus.DEADLINE_PASSED);
         Optional<Hop> spent = model.trails
                 .hopThatTook(spend)
-                .filter(hop -> hop.payment().kind() == Kind.SENT
+                .filter(hop -> model.payments.signsAway(hop, spend.coin())
                         && hop.payment().from().equals(slip.signer().asId())
                         && model.retention.keeps(hop.payment()));
         if (spent.isPresent()) {
@@ -67,13 +70,17 @@ final class ModelContracts {
             return new Redeemed.DoubleSpent(evidence);
         }
         step.takesStorage(setup);
-        model.coins.requireFree(slip.signer().asId(), List.of(spend.coin()), step);
+        model.coins.requireFree(payer, List.of(spend.coin()), step);
         model.coins.requireCurrent(spend, step);
-        step.accept();
+        model.coins.requireUnblocked(List.of(spend), step);
 
         return new Redeemed.Paid(model.coins
                 .transfer(Kind.SENT, slip.signer().asId(), List.of(spend), step)
                 .get(0));
+    }
+
+    private static void requireServed(ClientId signer, LedgerStep step) {
+        step.require(step.ledger.state().permits(signer), LedgerStatus.SIGNER_REVOKED);
     }
 
     private JointTransaction decode(ByteString bytes, LedgerStep step) {
@@ -92,6 +99,12 @@ final class ModelContracts {
         step.require(terms.missingSigners().isEmpty(), LedgerStatus.SIGNATURE_MISSING);
         requireNear(terms.deadlineMicros(), step);
         terms.parts().forEach(part -> requirePossible(part, step));
+        model.coins.requireUnblocked(
+                terms.parts().stream()
+                        .flatMap(part -> part.payments().stream())
+                        .map(CoinPayment::spend)
+                        .toList(),
+                step);
         step.takesStorage(setup);
         step.accept();
         committed.add(terms.id());
@@ -109,9 +122,12 @@ final class ModelContracts {
 
     private void requirePossible(Part part, LedgerStep step) {
         step.require(step.nowMicros < part.deadlineMicros(), LedgerStatus.DEADLINE_PASSED);
+        requireServed(part.signer(), step);
         for (CoinPayment payment : part.payments()) {
             long value = model.coins.requireFree(
-                    part.signer(), List.of(payment.spend().coin()), step);
+                    new ModelAccount(part.signer(), payment.asset()),
+                    List.of(payment.spend().coin()),
+                    step);
             step.require(value == payment.denomination(), LedgerStatus.NOT_AS_DESCRIBED);
             model.coins.requireCurrent(payment.spend(), step);
         }

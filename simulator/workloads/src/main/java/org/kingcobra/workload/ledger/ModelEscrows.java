@@ -30,8 +30,9 @@ import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Payment.Kind;
+import org.kingcobra.workload.ledger.ModelPayments.Debit;
 
-/** The rules of escrows. Only the opening of an escrow may be refused for lack of storage. */
+/** The rules of escrows. Only the opening of an escrow may be refused for lack of storage, or for a blocked account. */
 final class ModelEscrows {
     final Map<EscrowId, Escrow> open = new TreeMap<>();
     final List<EscrowId> everOpened = new ArrayList<>();
@@ -49,6 +50,10 @@ final class ModelEscrows {
         ClientId payee() {
             return terms.payee();
         }
+
+        ModelAccount account() {
+            return new ModelAccount(payer, terms.assetName());
+        }
     }
 
     ModelEscrows(LedgerSetup setup, ModelAccounts accounts, List<Cashier.Overheard> notices) {
@@ -62,29 +67,31 @@ final class ModelEscrows {
         long micros = request.deadlineMicros() - step.nowMicros;
         step.require(micros > 0, LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         step.require(micros <= setup.timeoutMicrosMax(), LedgerStatus.DEADLINE_TOO_FAR);
-        Money.Hold terms = new Money.Hold(request.payee(), request.amount());
-        EscrowId id = lock(Ledger.TAG, step.client, terms, request.deadlineMicros(), step);
+        Money.Hold terms = new Money.Hold(request.payee(), request.amount()).in(request.assetName());
+        EscrowId id = lock(Ledger.TAG, Debit.ofSender(request, step), terms, request.deadlineMicros(), step);
         Coin coin = new Coin(step.answer(request).coin().serial(), 0, request.amount());
         lockedCoins.put(id, coin);
         return new OpenedEscrow(id, coin);
     }
 
-    Money.Held hold(ClientId payer, Money.Hold hold, LedgerStep step) {
-        return new Money.Held(lock(Cashier.TAG, payer, hold, Long.MAX_VALUE, step), hold.amount());
+    Money.Held hold(Debit debit, Money.Hold hold, LedgerStep step) {
+        return new Money.Held(lock(Cashier.TAG, debit, hold, Long.MAX_VALUE, step), hold.amount());
     }
 
-    private EscrowId lock(int issuer, ClientId payer, Money.Hold hold, long deadlineMicros, LedgerStep step) {
+    private EscrowId lock(int issuer, Debit debit, Money.Hold hold, long deadlineMicros, LedgerStep step) {
+        ModelAccount payer = debit.account();
         accounts.requireFunds(payer, hold.amount(), step);
+        accounts.requireUnblocked(payer, hold.amount(), debit.taker(), step);
         step.takesStorage(setup);
         Optional<ClientId> payee = Optional.of(hold.payee()).filter(any -> hold.amount() > 0);
         payee.ifPresent(step::requireKnown);
         step.accept();
-        payee.ifPresent(accounts::open);
+        payee.map(payer::of).ifPresent(accounts::open);
         EscrowId id = new EscrowId(
                 issuer,
                 everOpened.stream().filter(old -> old.issuer() == issuer).count() + 1);
         everOpened.add(id);
-        open.put(id, new Escrow(payer, hold, deadlineMicros, hold.amount()));
+        open.put(id, new Escrow(payer.holder(), hold, deadlineMicros, hold.amount()));
         accounts.lock(payer, hold.amount());
         return id;
     }
@@ -102,7 +109,7 @@ final class ModelEscrows {
         }
         return accounts.pay(
                         Kind.PAID,
-                        escrow.payer,
+                        escrow.account(),
                         new Money.Pay(escrow.payee(), escrow.left, escrow.terms.reference()),
                         step)
                 .amount();
@@ -118,9 +125,9 @@ final class ModelEscrows {
         open.put(
                 part.escrow(),
                 new Escrow(escrow.payer, escrow.terms, escrow.deadlineMicros, escrow.left - part.amount()));
-        accounts.lock(escrow.payer, -part.amount());
+        accounts.lock(escrow.account(), -part.amount());
         return accounts.pay(
-                Kind.PAID, escrow.payer, new Money.Pay(part.to(), part.amount(), escrow.terms.reference()), step);
+                Kind.PAID, escrow.account(), new Money.Pay(part.to(), part.amount(), escrow.terms.reference()), step);
     }
 
     long refund(Money.Refund refund, LedgerStep step) {
@@ -168,23 +175,27 @@ final class ModelEscrows {
     void close(EscrowId id) {
         Escrow escrow = requireNonNull(open.remove(id));
         lockedCoins.remove(id);
-        accounts.lock(escrow.payer, -escrow.left);
+        accounts.lock(escrow.account(), -escrow.left);
     }
 
     EscrowPage page(EscrowsOf query, LedgerStep step) {
+        String asset = step.asset(query);
         List<EscrowState> page = page(
                 (id, escrow) -> id.issuer() == query.serviceTag()
                         && id.number() > query.after()
-                        && (step.reader.sees(escrow.payer) || step.reader.sees(escrow.payee())),
+                        && (escrow.terms.assetName().equals(asset) || step.reader.pagesThroughAll(asset))
+                        && (step.reader.sees(escrow.payer, asset) || step.reader.sees(escrow.payee(), asset)),
                 step.reader);
         return new EscrowPage(
-                page, ModelAccounts.lastIfFull(page).map(last -> last.id().number()));
+                page.stream().filter(escrow -> escrow.asset().equals(asset)).toList(),
+                ModelAccounts.lastIfFull(page).map(last -> last.id().number()));
     }
 
     List<EscrowState> pageOfAccount(EscrowsOfAccount query, LedgerStep step) {
-        step.requireVisible(query.account());
+        ModelAccount account = step.requireVisible(step.account(query.account(), query));
         return page(
-                (id, escrow) -> query.account().equals(query.side() == Side.PAYER ? escrow.payer : escrow.payee())
+                (id, escrow) -> account.equals(
+                                escrow.account().of(query.side() == Side.PAYER ? escrow.payer : escrow.payee()))
                         && query.after().map(after -> id.compareTo(after) > 0).orElse(true),
                 step.reader);
     }

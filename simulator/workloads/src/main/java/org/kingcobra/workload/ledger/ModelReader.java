@@ -3,18 +3,19 @@ package org.kingcobra.workload.ledger;
 import java.util.Optional;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Payment;
 
 /** The access rule. It takes the party and the role of a key from the core, which has its own model. */
-record ModelReader(Role role, ClientId client, LedgerView ledger) {
+record ModelReader(Role role, ClientId client, ModelAssets assets, LedgerView ledger) {
     enum Role {
         CLIENT,
         /** The key of a party, or its viewer. */
         PARTY,
         /** The authority of a group without parties. */
         OWNER,
-        /** A mint that belongs to no party. */
-        AUDITOR,
+        /** A client that issues some asset. */
+        ISSUER,
         /** A command or a timer of a service. */
         CALLING_SERVICE,
         /** A query of a service. */
@@ -22,13 +23,13 @@ record ModelReader(Role role, ClientId client, LedgerView ledger) {
     }
 
     /** The reader of a request that a client has sent itself. */
-    static ModelReader of(ClientId client, ClientId mint, LedgerView ledger) {
+    static ModelReader of(ClientId client, ModelAssets assets, LedgerView ledger) {
         Requester key = ledger.state().requester(client);
         if (key.viewsParty()) {
-            return new ModelReader(key.party().isPresent() ? Role.PARTY : Role.OWNER, client, ledger);
+            return new ModelReader(key.party().isPresent() ? Role.PARTY : Role.OWNER, client, assets, ledger);
         }
-        return new ModelReader(
-                client.equals(mint) && key.party().isEmpty() ? Role.AUDITOR : Role.CLIENT, client, ledger);
+        boolean isIssuer = assets.defined.keySet().stream().anyMatch(asset -> assets.isIssuer(client, asset));
+        return new ModelReader(isIssuer ? Role.ISSUER : Role.CLIENT, client, assets, ledger);
     }
 
     boolean isService() {
@@ -38,34 +39,41 @@ record ModelReader(Role role, ClientId client, LedgerView ledger) {
     /** Whether the reader also sees an account's references and events. */
     boolean seesInFull(ClientId account) {
         return switch (role) {
-            case CLIENT, AUDITOR -> client.equals(account);
-            case PARTY -> partyOf(client).equals(partyOf(account));
+            case CLIENT, ISSUER -> client.equals(account);
+            case PARTY -> ledger.partyOf(client).equals(ledger.partyOf(account));
             case OWNER, CALLING_SERVICE, ASKING_SERVICE -> true;
         };
     }
 
-    private Optional<String> partyOf(ClientId key) {
-        return ledger.state().requester(key).party();
-    }
-
-    boolean sees(ClientId account) {
-        return role == Role.AUDITOR || seesInFull(account);
+    /** An issuer audits the accounts of its own asset, and no others. */
+    boolean sees(ClientId account, String asset) {
+        return assets.isIssuer(client, asset) || seesInFull(account);
     }
 
     boolean sees(Payment payment) {
-        return sees(payment.from()) || sees(receiverOf(payment));
+        return sees(payment.from(), payment.asset()) || sees(receiverOf(payment), payment.asset());
     }
 
     /** A client's own lists omit the payments that only split or merge its coins. */
     boolean lists(Payment payment) {
-        return role == Role.CLIENT ? ModelAccounts.accountsOf(payment).contains(client) : sees(payment);
+        return (role == Role.CLIENT || role == Role.ISSUER) && !assets.isIssuer(client, payment.asset())
+                ? ModelAccounts.accountsOf(payment).contains(client)
+                : sees(payment);
+    }
+
+    /**
+     * Whether an entry of one asset takes a place on a page of another. The first asset has no index of its own, so a
+     * reader of all its accounts pages through the entries of all assets, and gets those of the first.
+     */
+    boolean pagesThroughAll(String asset) {
+        return asset.equals(Asset.FIRST) && (isService() || role == Role.OWNER || assets.isIssuer(client, asset));
     }
 
     Payment view(Payment payment) {
         return seesInFull(payment.from()) || seesInFull(receiverOf(payment)) ? payment : withoutReference(payment);
     }
 
-    /** A retirement names the mint, but does not concern it. */
+    /** A retirement names the issuer, but does not concern it. */
     private static ClientId receiverOf(Payment payment) {
         return payment.kind() == Payment.Kind.RETIRED ? payment.from() : payment.to();
     }
@@ -78,6 +86,7 @@ record ModelReader(Role role, ClientId client, LedgerView ledger) {
                 payment.to(),
                 payment.amount(),
                 Optional.empty(),
-                payment.kind());
+                payment.kind(),
+                payment.asset());
     }
 }

@@ -65,14 +65,22 @@ final class ModelTrails {
     void follow(LedgerView ledger) {
         List<Hop> page;
         do {
-            page = ledger.read(new HopsAfter(lastNumber())).hops();
+            page = ledger.hopsAfter(lastNumber());
             page.forEach(hop -> add(hop, ledger));
         } while (page.size() == LedgerQueries.PAGE_PAYMENTS);
         expect("the payments without a hop", Map.of(), accounts.payments.tailMap(lastNumber(), false));
     }
 
-    private void add(Hop hop, LedgerView ledger) {
-        Payment payment = hop.payment();
+    private void add(Hop stored, LedgerView ledger) {
+        Payment payment = stored.payment();
+        Hop hop = new Hop(
+                ModelReader.withoutReference(payment),
+                stored.sequence(),
+                stored.sources(),
+                stored.paid(),
+                stored.change(),
+                stored.salt(),
+                stored.concealed());
         expect("the number of a hop", lastNumber() + 1, payment.number());
         Payment booked = accounts.payments.getOrDefault(
                 payment.number(),
@@ -83,8 +91,9 @@ final class ModelTrails {
                         payment.from(),
                         payment.amount(),
                         Optional.of(""),
-                        Kind.CHANGED));
-        expect("the payment of a hop", ModelReader.withoutReference(booked), payment);
+                        Kind.CHANGED,
+                        payment.asset()));
+        expect("the payment of a hop", booked, payment);
         long taken = hop.sources().stream()
                         .mapToLong(source -> source.coin().value())
                         .sum()
@@ -104,6 +113,7 @@ final class ModelTrails {
             Hop earlier = hops.get(source.payment());
             check(
                     earlier != null
+                            && earlier.payment().asset().equals(payment.asset())
                             && earlier.digest().equals(source.digest())
                             && earlier.receiverOf(coin.id()).equals(Optional.of(payment.from())),
                     "%s does not continue the trail of %s",
@@ -117,7 +127,8 @@ final class ModelTrails {
 
     /** A reader that sees only the payee gets a hash in place of the payer's coins. */
     private static Hop view(Hop hop, ModelReader reader) {
-        if (hop.sources().isEmpty() || reader.sees(hop.payment().from())) {
+        if (hop.sources().isEmpty()
+                || reader.sees(hop.payment().from(), hop.payment().asset())) {
             return hop;
         }
         Digest.Hasher hasher = Digest.hasher().add(hop.salt()).add(hop.sources().size());
@@ -140,13 +151,19 @@ final class ModelTrails {
     }
 
     HopPage page(HopsAfter query, LedgerStep step) {
+        String asset = step.asset(query);
         List<Hop> page = hops.tailMap(query.payment(), false).values().stream()
-                .filter(hop -> retention.keeps(hop.payment()) && step.reader.lists(hop.payment()))
+                .filter(hop -> retention.keeps(hop.payment())
+                        && (step.reader.pagesThroughAll(asset)
+                                || (hop.payment().asset().equals(asset) && step.reader.lists(hop.payment()))))
                 .limit(LedgerQueries.PAGE_PAYMENTS)
-                .map(hop -> view(hop, step.reader))
                 .toList();
         return new HopPage(
-                page, ModelAccounts.lastIfFull(page).map(hop -> hop.payment().number()));
+                page.stream()
+                        .filter(hop -> hop.payment().asset().equals(asset))
+                        .map(hop -> view(hop, step.reader))
+                        .toList(),
+                ModelAccounts.lastIfFull(page).map(hop -> hop.payment().number()));
     }
 
     /** A trail has the hops as they were made. It ends at the mint, at a payer that the reader may not see, or at the retention. */
@@ -177,7 +194,7 @@ final class ModelTrails {
         if (query.fromPayment() == 0) {
             coins.requireLiving(query.coin(), step);
             Optional<ClientId> holder = coins.state(query.coin()).holder();
-            holder.ifPresent(step::requireVisible);
+            coins.accountOf(query.coin()).ifPresent(step::requireVisible);
             step.accept();
             Hop head = requireNonNull(newest.get(query.coin()));
             expect("the newest holder", holder, head.receiverOf(query.coin()));

@@ -27,14 +27,8 @@ class LedgerCoverageTest {
     @Test
     @Tag("nightly")
     void generatedSchedulesConfirmEachQueryForEachReaderAndFillEachPage() {
-        Set<String> missing = new TreeSet<>(List.of(
-                "StatementOf",
-                "RecentPayments",
-                "HopsAfter",
-                "EscrowsOf",
-                "EscrowsOfAccount",
-                "ReceiptsOf",
-                "HeldByKey"));
+        Set<String> missing =
+                new TreeSet<>(List.of("StatementOf", "RecentPayments", "HopsAfter", "EscrowsOf", "EscrowsOfAccount"));
         Stream.of(LedgerQueries.class.getClasses())
                 .filter(Query.class::isAssignableFrom)
                 .forEach(type -> Stream.of(ModelReader.Role.values())

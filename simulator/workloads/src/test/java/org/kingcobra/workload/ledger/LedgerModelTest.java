@@ -25,7 +25,9 @@ import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
@@ -68,7 +70,8 @@ class LedgerModelTest {
         order(new Money.Pay(BOB, 3, "too dear"));
         model.audit.run(ledger);
 
-        assertEquals(new Supply(1_000, 15, 10, 0, 5), model.accounts.supply());
+        assertEquals(
+                new Supply(1_000, 15, 10, 0, 5), model.accounts.supply(new Asset(Asset.FIRST, ALICE.id(), 0, 1_000)));
     }
 
     @Test
@@ -86,7 +89,7 @@ class LedgerModelTest {
                 .filter(Query.class::isAssignableFrom)
                 .map(Class::getSimpleName)
                 .collect(toSet());
-        Set<Role> readers = Set.of(Role.AUDITOR, Role.CALLING_SERVICE, Role.ASKING_SERVICE);
+        Set<Role> readers = Set.of(Role.ISSUER, Role.CALLING_SERVICE, Role.ASKING_SERVICE);
         assertEquals(
                 declared,
                 Maps.filterValues(model.confirmed, roles -> roles.containsAll(readers))
@@ -95,7 +98,7 @@ class LedgerModelTest {
 
     @Test
     void aClosedPeriodThatChangesIsFound() {
-        model.closedPeriods.remember(model.reader(ALICE.id(), ledger), new BalanceAt(BOB, ledger.now()), 7L);
+        model.closedPeriods.remember(model.reader(BOB, ledger), new BalanceAt(BOB, ledger.now()), 7L);
 
         var found = assertThrows(InvariantViolationException.class, () -> model.audit.run(ledger));
         assertTrue(String.valueOf(found.getMessage()).endsWith("has changed from 7 to 0"), found::getMessage);
@@ -124,6 +127,21 @@ class LedgerModelTest {
     @Test
     void aPaymentOfAnotherAmountIsFound() {
         assertFound("the payment should be", new Money.Pay(BOB, 4), new Money.Pay(BOB, 3));
+    }
+
+    @Test
+    void aPaymentInAnotherAssetIsFound() {
+        order(new DefineAsset("EUR", ALICE.id()));
+        order(new Mint(5, 3, ALICE.id()).in("EUR"));
+
+        assertFound("the payment should be", new Money.Pay(BOB, 3).in("EUR"), new Money.Pay(BOB, 3));
+    }
+
+    @Test
+    void aPaymentFromAFrozenAccountIsFound() {
+        model.accounts.freezers.put(new ModelAccount(ALICE.id(), Asset.FIRST), Cashier.ACCOUNT);
+
+        assertFound("the reasons for a refusal should be [ACCOUNT_FROZEN]", spend(1, BOB), spend(1, BOB));
     }
 
     @Test
