@@ -21,22 +21,22 @@ final class MoneyBugs {
                         "any client that names a coin may give it away",
                         new Edit(
                                 MAC + "CoinBook",
-                                "if (!held.holder.equals(holder)) {",
-                                "if (!accounts.contains(holder)) {")),
+                                "if (!held.account.holder().equals(holder)) {",
+                                "if (!hasAccount(holder)) {")),
                 bug(
                         "dust-piles-up",
                         "only the sender's coins are merged, so gifts make a payment as costly as an opponent likes",
                         new Edit(
                                 MAC + "CoinBook",
                                 "if (free.size() > Ledger.COINS_MAX) {",
-                                "if (free.size() > Ledger.COINS_MAX && holder.equals(call.client())) {")),
+                                "if (free.size() > Ledger.COINS_MAX && key.holder().equals(call.client())) {")),
                 bug(
                         "payout-pays-what-it-has",
                         "a payout above the balance succeeds, and pays less",
                         new Edit(
                                 MAC + "PaymentCommands",
-                                "payout.reference()), payout.amount(),",
-                                "payout.reference()), Math.min(payout.amount(), coins.account(ownAccount(call)).free()),")),
+                                "payAmount(order, payout.amount(),",
+                                "payAmount(order, Math.min(payout.amount(), coins.account(order.from()).free()),")),
                 bug(
                         "quota-refuses-a-settlement",
                         "a full storage quota refuses releases, refunds and payouts",
@@ -62,6 +62,31 @@ final class MoneyBugs {
                                 MAC + "HopLog",
                                 "hop.payment().kind() == Kind.SENT",
                                 "hop.payment().kind() != Kind.CHANGED")));
+    }
+
+    static List<PlantedBug> assets() {
+        return List.of(
+                bug(
+                        "assets-are-mixed",
+                        "a request that names one asset takes coins of another, so a worthless coin honors a slip",
+                        new Edit(
+                                MAC + "CoinBook",
+                                "if (!held.account.asset().equals(asset)) {",
+                                "if (asset.isEmpty()) {")),
+                bug(
+                        "frozen-holder-escapes",
+                        "only the total of a frozen account is guarded, so its holder moves its money into an escrow",
+                        new Edit(
+                                MAC + "CoinBook",
+                                "if (freed < 0) {",
+                                "if (freed < 0 && (later.frozenBy().isEmpty() || later.total() < earlier.total())) {")),
+                bug(
+                        "revoked-account-keeps-paying",
+                        "a service with a grant still takes money from the account of a revoked client",
+                        new Edit(
+                                MAC + "CoinBook",
+                                "if (call.isRevoked(key.holder())) {",
+                                "if (call.isRevoked(key.holder()) && taker.isEmpty()) {")));
     }
 
     static List<PlantedBug> escrows() {
@@ -123,18 +148,21 @@ final class MoneyBugs {
                         new Edit(
                                 MAC + "CoinBook",
                                 "long line = account.newest().line();",
-                                "long line = account.newest().line(); if (payment.effectOn(key) < 0) { return; }")),
+                                "long line = account.newest().line(); if (payment.effectOn(key.holder()) < 0) { return; }")),
                 bug(
                         "auditor-reads-events",
                         "a mint that only audits receives the events of all accounts",
-                        new Edit(MAC + "LedgerService", "accessOf(reader)::allowsInFull", "accessOf(reader)::allows")),
+                        new Edit(
+                                MAC + "LedgerService",
+                                ".filter(new AccountAccess(reader, assets)::allowsInFull)",
+                                ".filter(holder -> reader.mayView(holder) || reader.hasRoleOf(configuration.mint()))")),
                 bug(
                         "recent-payments-omit-lines",
                         "a party's list of recent payments omits those that its customers have received from others",
                         new Edit(
                                 MAC + "HopLog",
-                                "partiesOf(payment.from(), payment.receiver(), call)",
-                                "partiesOf(payment.from(), payment.from(), call)")));
+                                "payment.from(), payment.receiver(), call)",
+                                "payment.from(), payment.from(), call)")));
     }
 
     static List<PlantedBug> parties() {

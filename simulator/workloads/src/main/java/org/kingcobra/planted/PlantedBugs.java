@@ -34,6 +34,7 @@ public final class PlantedBugs {
             .addAll(ServiceBugs.deadlines())
             .addAll(ServiceBugs.cases())
             .addAll(MoneyBugs.payments())
+            .addAll(MoneyBugs.assets())
             .addAll(MoneyBugs.escrows())
             .addAll(MoneyBugs.statements())
             .addAll(MoneyBugs.parties())
