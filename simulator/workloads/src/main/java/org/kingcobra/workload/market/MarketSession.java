@@ -86,7 +86,8 @@ final class MarketSession implements Session {
         LedgerConfiguration defaults =
                 LedgerConfiguration.defaults(authority, SUPPLY_CAP).withGrant(MarketService.TAG);
         boolean isShort = setting.genesis().groupId().bytes().byteAt(1) % 2 == 0;
-        Duration retention = Duration.of(READINGS_PER_RETENTION * calendar.readingMicros(), ChronoUnit.MICROS);
+        Duration retention = Duration.of(READINGS_PER_RETENTION * calendar.readingMicros(), ChronoUnit.MICROS)
+                .truncatedTo(ChronoUnit.MILLIS);
         return isShort ? defaults.withRetention(retention) : defaults;
     }
 
