@@ -280,22 +280,16 @@ final class ModelAccounts {
     PaymentPage recent(RecentPayments query, LedgerStep step) {
         String asset = step.asset(query);
         query.account().ifPresent(holder -> step.requireVisible(new ModelAccount(holder, asset)));
-        boolean pagesThroughAll = query.account().isEmpty() && step.reader.pagesThroughAll(asset);
         List<Payment> page = retention.kept.descendingMap().values().stream()
                 .filter(payment -> query.before() == 0 || payment.number() < query.before())
-                .filter(payment -> pagesThroughAll
-                        || (payment.asset().equals(asset)
-                                && query.account()
-                                        .map(accountsOf(payment)::contains)
-                                        .orElseGet(() -> step.reader.lists(payment))))
+                .filter(payment -> payment.asset().equals(asset)
+                        && query.account()
+                                .map(accountsOf(payment)::contains)
+                                .orElseGet(() -> step.reader.lists(payment)))
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .toList();
         return new PaymentPage(
-                page.stream()
-                        .filter(payment -> payment.asset().equals(asset))
-                        .map(step.reader::view)
-                        .toList(),
-                lastIfFull(page).map(Payment::number));
+                page.stream().map(step.reader::view).toList(), lastIfFull(page).map(Payment::number));
     }
 
     /** A page is full of entries that its reader may see, so no customer or party pages through the data of others. */

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.ClientId;
@@ -45,7 +46,8 @@ final class ModelAssets {
 
     /** A request has the issuer's rights if the issuer has sent it, or is the service that has passed it on. */
     boolean isOfIssuer(String name, LedgerStep step) {
-        return isIssuer(step.client, name) || (step.isOfService && isIssuer(Cashier.ACCOUNT, name));
+        return (isIssuer(step.client, name) && !step.ledger.isRevoked(step.client))
+                || (step.isOfService && isIssuer(Cashier.ACCOUNT, name));
     }
 
     /** A service needs no grant in its own asset. */
@@ -81,8 +83,7 @@ final class ModelAssets {
     private Done store(Asset asset, LedgerStep step) {
         String party = step.ledger.state().configuration().parties().get(step.client);
         step.require(
-                step.client.equals(setup.configuration().mint())
-                        || (party != null && asset.name().startsWith(party + ":")),
+                step.client.equals(setup.configuration().mint()) || (party != null && isOwn(asset, party, step)),
                 LedgerStatus.NOT_THE_MINT);
         if (!asset.issuer().equals(ClientId.AUTHORITY)) {
             step.requireKnown(asset.issuer());
@@ -90,6 +91,16 @@ final class ModelAssets {
         step.accept();
         defined.put(asset.name(), asset);
         return Done.DONE;
+    }
+
+    /** A party names its own clients or a service as the issuer, and keeps its rights while the issuer is its client. */
+    private boolean isOwn(Asset asset, String party, LedgerStep step) {
+        Predicate<ClientId> isClient = key -> step.ledger.partyOf(key).equals(Optional.of(party));
+        Asset old = defined.get(asset.name());
+        return asset.name().startsWith(party + ":")
+                && (old == null || isClient.test(old.issuer()))
+                && (isClient.test(asset.issuer())
+                        || (asset.issuer().isKeyless() && !asset.issuer().equals(ClientId.AUTHORITY)));
     }
 
     /** No quota refuses the withdrawal of a grant. */

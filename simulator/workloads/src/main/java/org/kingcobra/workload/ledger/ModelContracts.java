@@ -69,6 +69,7 @@ final class ModelContracts {
             model.notices.add(Cashier.Overheard.of(new DoubleSpendAttempted(evidence)));
             return new Redeemed.DoubleSpent(evidence);
         }
+        step.requirePayee(spend.receiver());
         step.takesStorage(setup);
         model.coins.requireFree(payer, List.of(spend.coin()), step);
         model.coins.requireCurrent(spend, step);

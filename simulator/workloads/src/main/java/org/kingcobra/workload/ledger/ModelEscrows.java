@@ -183,12 +183,11 @@ final class ModelEscrows {
         List<EscrowState> page = page(
                 (id, escrow) -> id.issuer() == query.serviceTag()
                         && id.number() > query.after()
-                        && (escrow.terms.assetName().equals(asset) || step.reader.pagesThroughAll(asset))
+                        && escrow.terms.assetName().equals(asset)
                         && (step.reader.sees(escrow.payer, asset) || step.reader.sees(escrow.payee(), asset)),
                 step.reader);
         return new EscrowPage(
-                page.stream().filter(escrow -> escrow.asset().equals(asset)).toList(),
-                ModelAccounts.lastIfFull(page).map(last -> last.id().number()));
+                page, ModelAccounts.lastIfFull(page).map(last -> last.id().number()));
     }
 
     List<EscrowState> pageOfAccount(EscrowsOfAccount query, LedgerStep step) {

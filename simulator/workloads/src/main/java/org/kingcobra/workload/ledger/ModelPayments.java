@@ -110,11 +110,13 @@ final class ModelPayments {
         step.require(
                 isOfIssuer || accounts.freezers.getOrDefault(key, actor).equals(actor), LedgerStatus.ACCOUNT_FROZEN);
         accounts.requireCreditor(key.holder(), 1, step);
-        if (!accounts.balances.containsKey(key)) {
+        if (freeze.isFrozen() && !accounts.balances.containsKey(key)) {
             step.mayBeRefusedStorage(setup);
         }
         step.accept();
-        accounts.open(key);
+        if (freeze.isFrozen()) {
+            accounts.open(key);
+        }
         accounts.touched.add(key);
         accounts.freezers.compute(key, (any, old) -> freeze.isFrozen() ? actor : null);
         return Done.DONE;

@@ -3,7 +3,6 @@ package org.kingcobra.workload.ledger;
 import java.util.Optional;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Payment;
 
 /** The access rule. It takes the party and the role of a key from the core, which has its own model. */
@@ -59,14 +58,6 @@ record ModelReader(Role role, ClientId client, ModelAssets assets, LedgerView le
         return (role == Role.CLIENT || role == Role.ISSUER) && !assets.isIssuer(client, payment.asset())
                 ? ModelAccounts.accountsOf(payment).contains(client)
                 : sees(payment);
-    }
-
-    /**
-     * Whether an entry of one asset takes a place on a page of another. The first asset has no index of its own, so a
-     * reader of all its accounts pages through the entries of all assets, and gets those of the first.
-     */
-    boolean pagesThroughAll(String asset) {
-        return asset.equals(Asset.FIRST) && (isService() || role == Role.OWNER || assets.isIssuer(client, asset));
     }
 
     Payment view(Payment payment) {

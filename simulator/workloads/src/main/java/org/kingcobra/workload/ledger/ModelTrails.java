@@ -154,15 +154,12 @@ final class ModelTrails {
         String asset = step.asset(query);
         List<Hop> page = hops.tailMap(query.payment(), false).values().stream()
                 .filter(hop -> retention.keeps(hop.payment())
-                        && (step.reader.pagesThroughAll(asset)
-                                || (hop.payment().asset().equals(asset) && step.reader.lists(hop.payment()))))
+                        && hop.payment().asset().equals(asset)
+                        && step.reader.lists(hop.payment()))
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .toList();
         return new HopPage(
-                page.stream()
-                        .filter(hop -> hop.payment().asset().equals(asset))
-                        .map(hop -> view(hop, step.reader))
-                        .toList(),
+                page.stream().map(hop -> view(hop, step.reader)).toList(),
                 ModelAccounts.lastIfFull(page).map(hop -> hop.payment().number()));
     }
 
