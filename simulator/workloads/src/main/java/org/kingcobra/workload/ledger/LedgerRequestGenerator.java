@@ -99,6 +99,8 @@ final class LedgerRequestGenerator {
             return ofIssuer();
         } else if (oneIn(model.assets.isIssuer(Cashier.ACCOUNT, asset) ? 6 : 50)) {
             return ofService(ofIssuer());
+        } else if (setup.hasSmallStorage() && oneIn(6)) {
+            return ofService(releaseOneUnit());
         }
         return switch (random.below(27)) {
             case 0, 1 -> payPromised(me);
@@ -348,6 +350,16 @@ final class LedgerRequestGenerator {
             case 5 -> new Transfer(coins.stream().map(coin -> coin.to(anyKey())).toList());
             default -> new Transfer(Lists.transform(coins, coin -> coin.to(victim)));
         };
+    }
+
+    /** A prepaid meter, which goes on when the quota is full. */
+    private Request<?> releaseOneUnit() {
+        return model.escrows.open.entrySet().stream()
+                .filter(each ->
+                        each.getKey().issuer() == Cashier.TAG && each.getValue().left() > 0)
+                .<Request<?>>map(each -> new Money.ReleasePart(each.getKey(), anyClient(), 1))
+                .findFirst()
+                .orElseGet(() -> new Money.Hold(anyClient(), 8).in(asset));
     }
 
     private Request<?> settle() {
