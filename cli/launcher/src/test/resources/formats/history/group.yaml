@@ -1,20 +1,21 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 8fce7f906bddf09c941d3800d35780c0b4dba045564f3d29a8ca272a37ee4b61
+group: 6bc5b5d66c89fd0b810184d77bc67e6d939657651492c21f86c65e65ba97821b
 replicas:
-  0: localhost:11501
+  0: localhost:15501
 services:
   arbiters: ''
   bond: '100'
   feePerSeat: '1'
+  paymentRetention: 400d
   requestIdSeconds: '86400'
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: db4cf21165be7b4e7cf4e82213987a3b7a43aae3ce2306d36880d104de203e9d
-  authority: 4eb9073601c6677dab5ff3f442a4827c8255346416780c91579fdc9d4e1320ab
+  nonce: b8825d485218c1a28f8b9f3f03eaeba17a43aae3ce2306d36880d104de203e9d
+  authority: 09bd47a980c75a3a92c5bf5efefd38aaac855512715b46f9e42139ce19849c19
   keys:
-    0: 4d7e16612b1db18f6a28217be489791bfbf14e0c2505402430458112e22c282f
+    0: 88a0eb1965a467868280b1666747c1d11a32f8838e2b540aba0576e930b17c41
   parties: acme
   operators: acme
 rules:
