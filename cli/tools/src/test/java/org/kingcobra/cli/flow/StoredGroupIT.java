@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,16 +25,19 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
@@ -115,30 +119,26 @@ public class StoredGroupIT {
                 .toArray(String[]::new));
     }
 
-    /** Alice pays 1,500 times in a group with 1 MiB of storage. A backup has only the mint. */
-    private void overflowTheQuota(Path history) throws InterruptedException {
-        GroupConfig.Rules rules = GroupConfig.Rules.defaults();
-        GroupConfig.Rules small = new GroupConfig.Rules(
-                rules.window(),
-                rules.checkpointInterval(),
-                rules.clientsMax(),
-                rules.rememberedBytesMax(),
-                rules.pageBytes(),
-                rules.batchEnvelopesMax(),
-                rules.envelopeBytesMax(),
-                1);
-        try (LoopbackGroup group = new LoopbackGroup(LoopbackGroup.createOpen(folder, FreeAddresses.of(1), small))) {
+    /** Alice pays 1,500 times, and the state keeps only the last payment. A backup has only the mint. */
+    private void outlastTheRetention(Path history) throws InterruptedException {
+        try (LoopbackGroup group = new LoopbackGroup(LoopbackGroup.createOpen(folder, FreeAddresses.of(1)))) {
             group.start(id -> ReplicaOptions.DEFAULT.withHistory(history), mounts().toArray(Mount[]::new))
                     .awaitReady();
             group.client(MINT).call(new Mint(2_000, 1, ALICE.id()));
             CommandRun.succeed(
                     "backup", "--config=" + folder.resolve("group.yaml"), "--out=" + folder.resolve("backup"));
             Client alice = group.client(ALICE);
-            IntStream.range(0, 1_500)
+            IntStream.range(0, 1_499)
                     .mapToObj(i -> alice.submit(new Money.Pay(MINT.id(), 1, "invoice " + i + " ".repeat(120))))
                     .toList()
                     .forEach(answer -> answer.join().orThrow());
+            GroupAuthority authority = new GroupAuthority(group.client(group.config.identity(GroupConfig.AUTHORITY)));
+            authority.proposeRequest(new ChangeSetting(Ledger.RETENTION_SETTING, "1ms").requestTo(Ledger.NAME));
+            // The group answers this once the timer that removes the payments is due.
+            alice.call(new BalanceAt(ALICE.id(), Instant.now().plusMillis(1_500)));
             assertTrue(alice.submit(new PaymentOf(2)).join().is(LedgerStatus.PAYMENT_UNKNOWN));
+            authority.proposeRequest(new ChangeSetting(Ledger.RETENTION_SETTING, "1d").requestTo(Ledger.NAME));
+            alice.call(new Money.Pay(MINT.id(), 1));
             group.server(0).close();
         }
     }
@@ -146,7 +146,7 @@ public class StoredGroupIT {
     @Test
     void paymentsThatHaveLeftTheStateComeFromTheHistoryOrAreReported() throws IOException, InterruptedException {
         Path history = folder.resolve("history");
-        overflowTheQuota(history);
+        outlastTheRetention(history);
         Path tables = folder.resolve("tables");
         assertEquals(
                 0,
@@ -167,7 +167,7 @@ public class StoredGroupIT {
         for (CommandRun run : List.of(
                 analyse("export", "--input=" + folder, "--output=" + partial, "--format=csv"),
                 analyse("flow", "--input=" + partial))) {
-            assertTrue(run.status() == 1 && run.err().contains("lacks the payments 2 to "), run::toString);
+            assertTrue(run.status() == 1 && run.err().contains("lacks the payments 1 to "), run::toString);
         }
     }
 

@@ -55,9 +55,8 @@ record ModelReader(Role role, ClientId client, ModelAssets assets, LedgerView le
 
     /** A client's own lists omit the payments that only split or merge its coins. */
     boolean lists(Payment payment) {
-        return (role == Role.CLIENT || role == Role.ISSUER) && !assets.isIssuer(client, payment.asset())
-                ? ModelAccounts.accountsOf(payment).contains(client)
-                : sees(payment);
+        boolean isHolder = (role == Role.CLIENT || role == Role.ISSUER) && !assets.isIssuer(client, payment.asset());
+        return isHolder ? ModelAccounts.accountsOf(payment).contains(client) : sees(payment);
     }
 
     Payment view(Payment payment) {
