@@ -12,7 +12,7 @@ public enum InvariantId {
     VALIDITY("nothing is executed that its client has not signed"),
     EXACTLY_ONCE("no operation is executed twice"),
     NO_DOUBLE_SPEND("no coin is in two places"),
-    MONEY_IS_CONSERVED("every minted coin is held or was destroyed"),
+    MONEY_IS_CONSERVED("in each asset, every minted coin is held or was destroyed"),
     CORRECT_REPLIES("every answer matches a sequential execution on a single copy of the service"),
     LINEARIZABILITY("an operation that ended before another began is ordered before it"),
     DURABILITY("an acknowledged operation is never lost"),
