@@ -69,7 +69,11 @@ final class DelayStarts {
 
     /** The corrected end of a delay that a command began at the running time {@code seenMicros}. */
     long endOf(long seenMicros, long uncorrectedEndMicros) {
-        long ageMicros = starts.getOrDefault(seenMicros, latestStart(seenMicros)) - seenMicros;
+        // A delay without an entry starts no later than those after it. Otherwise a lease could hold back later ones
+        // that are due.
+        Map.Entry<Long, Long> next = starts.view().ceilingEntry(seenMicros);
+        boolean isUnknown = next == null || (next.getValue() == AWAITS_READING && next.getKey() != seenMicros);
+        long ageMicros = Math.min(latestStart(seenMicros), isUnknown ? Long.MAX_VALUE : next.getValue()) - seenMicros;
         return LongMath.saturatedAdd(
                 uncorrectedEndMicros, Longs.constrainToRange(ageMicros, 0, correctionMicrosMax.get()));
     }

@@ -51,11 +51,14 @@ class ConsortiumWorkloadTest {
         assertEquals(Set.of(), notInjected);
     }
 
-    /** This seed draws a large state, which is slow to erase and leaves little storage for a siege. */
+    /**
+     * The first seed draws a large state, which is slow to erase and leaves little storage for a siege. In the second, a party's replaced
+     * key asks for the proposals. In the third, a lease without a recorded start precedes one that ends earlier.
+     */
     @ParameterizedTest
-    @ValueSource(longs = -8615238413174893983L)
+    @ValueSource(longs = {-8615238413174893983L, 6179801907140216158L, -7012001847601246785L})
     @Tag("nightly")
-    void theChecksAllowForALargeState(long seed) {
+    void rareSituationsViolateNothing(long seed) {
         Scenario scenario = scenarioOf(seed);
         assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
     }

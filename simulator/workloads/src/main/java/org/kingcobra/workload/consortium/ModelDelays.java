@@ -48,8 +48,10 @@ final class ModelDelays {
     }
 
     long correctionMicros(long seenMicros) {
+        long startMicros =
+                startsBySeen.tailMap(seenMicros).values().stream().reduce(seenMicros + AGE_MICROS_MAX, Math::min);
         return isRunning.get() && !unstarted.get().equals(OptionalLong.of(seenMicros))
-                ? Math.max(0, startsBySeen.getOrDefault(seenMicros, seenMicros + AGE_MICROS_MAX) - seenMicros)
+                ? Math.max(0, startMicros - seenMicros)
                 : 0;
     }
 

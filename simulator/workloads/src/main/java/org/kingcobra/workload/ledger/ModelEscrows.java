@@ -69,7 +69,8 @@ final class ModelEscrows {
         step.require(micros <= setup.timeoutMicrosMax(), LedgerStatus.DEADLINE_TOO_FAR);
         Money.Hold terms = new Money.Hold(request.payee(), request.amount()).in(request.assetName());
         EscrowId id = lock(Ledger.TAG, Debit.ofSender(request, step), terms, request.deadlineMicros(), step);
-        Coin coin = new Coin(step.answer(request).coin().serial(), 0, request.amount());
+        Coin chosen = step.answer(request).coin(); // A coin of exactly that value is locked as it is.
+        Coin coin = new Coin(chosen.serial(), chosen.hop(), request.amount());
         lockedCoins.put(id, coin);
         return new OpenedEscrow(id, coin);
     }
