@@ -10,7 +10,6 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import net.jqwik.api.Tag;
 import org.kingcobra.sim.junit.Orders;
 
 /** jqwik runs the same sequences as {@code @SimTest}. */
@@ -20,8 +19,8 @@ class CommandSequenceProperties {
         return CommandSequence.of(sim -> Orders.describe(sim, Orders.Bug.NONE));
     }
 
+    /** It is not tagged as heavy, because two sequences may have no command that succeeds. */
     @Property(tries = 100)
-    @Tag("heavy")
     void aCorrectServicePasses(@ForAll("sequences") CommandSequence sequence) {
         sequence.check();
     }
