@@ -245,6 +245,9 @@ class PermitServiceTest {
                         GroupAuthority.proveKey(groupId(), identity("acme")));
         assertFalse(call("desk", new Views(id("ada"))) || call("desk", new Views(ClientId.AUTHORITY)));
         assertRefused(CoreReason.READ_ONLY_KEY, "desk", new Count());
+
+        as("acme").transferTo(Authority.of(id("acme")), GroupAuthority.proveKey(groupId(), identity("acme")));
+        assertTrue(call("acme", new Views(id("ada"))));
     }
 
     @Test

@@ -179,13 +179,15 @@ public final class PartyKeys implements Accounts {
 
     /** See {@link Requester#viewsParty}. */
     public boolean viewsParty(ClientId reader) {
-        boolean hasRight = newest().isAuthorityKey(keyOf(reader)) || isViewer(reader);
+        boolean isOfAuthority = newest().isAuthorityKey(keyOf(reader));
+        if (reader.equals(ClientId.AUTHORITY) || (isOfAuthority && partyCount() == 0)) {
+            return true;
+        }
         // A viewer keeps its role after its party or the group's one owner has left, and must then see nothing.
-        return reader.equals(ClientId.AUTHORITY)
-                || (hasRight
-                        && (partyCount() == 0
-                                ? ownerOf(reader).isEmpty()
-                                : partyOf(reader).isPresent()));
+        return (isOfAuthority || isViewer(reader))
+                && (partyCount() == 0
+                        ? ownerOf(reader).isEmpty()
+                        : partyOf(reader).isPresent());
     }
 
     /** Whether a client has the role of a viewer. An office in the authority overrides that role. */
