@@ -293,9 +293,13 @@ final class BatchExecution {
     /** A viewer can only read, both as the signer of an operation and as the portal that sends it. */
     private Optional<Reply> refusalOfViewer(ClientId sender, ClientId signer, RequestedOperation operation) {
         PartyKeys parties = env.state().parties;
-        return (parties.isViewer(sender) || parties.isViewer(signer)) && !CoreCommands.onlyReads(operation)
-                ? Optional.of(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED, CoreReason.READ_ONLY_KEY.with()))
-                : Optional.empty();
+        if ((!parties.isViewer(sender) && !parties.isViewer(signer)) || CoreCommands.onlyReads(operation)) {
+            return Optional.empty();
+        }
+        if (operation.service() == CoreCommands.TAG) { // It was parsed for that decision.
+            env.journal().work().count(CoreCommands.parsingSteps(operation.payload()));
+        }
+        return Optional.of(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED, CoreReason.READ_ONLY_KEY.with()));
     }
 
     private Transition runGuarded(Ordered signed, int tag) {
