@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -18,7 +19,9 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
@@ -42,8 +45,41 @@ class StatementProperties {
             }
             cast.harness.advance(Duration.ofSeconds(1));
             check(cast, all, TRADERS.get(random.nextInt(5)), Instant.ofEpochSecond(random.nextInt(second + 1)));
+            checkLists(cast, all, TRADERS.get(random.nextInt(5)), 1 + random.nextInt(all.size() + 2));
         }
         cast.audit();
+    }
+
+    /** A list may start at any number, also at one between two indexed lines or at another account's payment. */
+    private static void checkLists(Cast cast, List<Payment> all, Identity owner, long start) {
+        List<Long> stored = all.stream()
+                .filter(payment -> payment.accounts().contains(new AccountKey(owner.id(), Asset.FIRST)))
+                .map(Payment::number)
+                .filter(number -> cast.ledger().hop(number).isPresent())
+                .toList();
+        List<Long> later = stored.stream()
+                .filter(number -> number > start)
+                .limit(LedgerQueries.PAGE_PAYMENTS)
+                .toList();
+        assertEquals(
+                later,
+                Lists.transform(
+                        cast.call(owner, new StatementOf(owner.id(), start)).lines(),
+                        line -> line.payment().number()));
+        assertEquals(
+                later,
+                Lists.transform(
+                        cast.call(owner, new HopsAfter(start)).hops(),
+                        hop -> hop.payment().number()));
+        assertEquals(
+                Lists.reverse(stored).stream()
+                        .filter(number -> number < start)
+                        .limit(LedgerQueries.PAGE_PAYMENTS)
+                        .toList(),
+                Lists.transform(
+                        cast.call(owner, new RecentPayments(Optional.of(owner.id()), start))
+                                .payments(),
+                        Payment::number));
     }
 
     private static void check(Cast cast, List<Payment> all, Identity owner, Instant from) {

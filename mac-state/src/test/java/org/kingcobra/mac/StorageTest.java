@@ -15,6 +15,7 @@ import static org.kingcobra.mac.Cast.key;
 import static org.kingcobra.mac.Cast.transfer;
 import static org.kingcobra.mac.Trades.DEADLINE;
 
+import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -191,7 +192,13 @@ class StorageTest {
         int payments = fillQuota(i -> new Pay(ALICE.id(), 1));
         Statement statement = cast.call(BOB, new StatementOf(BOB.id(), 0));
         assertEquals(new Statement(statement.lines(), payments + 1, 10_000 - payments, false), statement);
-        assertEquals(payments + 1, statement.lines().size());
+        long last = Iterables.getLast(statement.lines()).payment().number();
+        assertEquals(
+                payments + 1,
+                statement.lines().size()
+                        + cast.call(BOB, new StatementOf(BOB.id(), last))
+                                .lines()
+                                .size());
     }
 
     @Test
@@ -200,7 +207,8 @@ class StorageTest {
         cast.decide(authority -> authority.expel("bob", OptionalInt.empty(), /* mayLowerF= */ false));
 
         GroupAuthority alice = new GroupAuthority(cast.harness.client(ALICE));
-        for (String map : List.of("payments", "coins", "accounts", "escrows", "lines", "assets", "transactions")) {
+        for (String map :
+                List.of("payments", "coins", "accounts", "escrows", "payments.marks", "assets", "transactions")) {
             assertTrue(assertThrows(RefusedException.class, () -> alice.freeStorage("bob", Ledger.NAME, map))
                     .is(CoreStatus.RECONFIGURATION_REFUSED));
         }

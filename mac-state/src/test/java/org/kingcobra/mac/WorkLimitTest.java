@@ -13,6 +13,7 @@ import static org.kingcobra.mac.Cast.key;
 import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,7 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.Money.Hold;
 import org.kingcobra.mac.Money.Pay;
 import org.kingcobra.mac.Money.Release;
@@ -104,12 +106,20 @@ class WorkLimitTest {
     }
 
     @Test
-    void aRunOfTheTimerCanRemoveTheLargestHops() {
+    void aStatementCanReadAndARunOfTheTimerCanRemoveTheLargestHops() {
         fillPurse(BOB.id());
-        for (int i = 0; i < 70; i++) {
+        for (int i = 0; i < 100; i++) {
             cast.call(BOB, new Transfer(Lists.transform(cast.ledger().holdings(BOB.id()), coin -> coin.to(BOB.id()))));
         }
         moveBuffersIntoBlocks();
+        // This page ends directly after an indexed line, so it reads the most lines in vain.
+        cast.done(
+                BOB,
+                cast.script(call -> assertEquals(
+                        LedgerQueries.PAGE_PAYMENTS,
+                        call.call(new StatementOf(BOB.id(), 15, Optional.empty(), Optional.of(call.agreedTime())))
+                                .lines()
+                                .size())));
         cast.harness.advance(HOUR);
         assertEquals(List.of(), cast.ledger().hopsAfter(0));
     }

@@ -133,11 +133,11 @@ final class MoneyBugs {
                 bug(
                         "statement-hides-a-gap",
                         "a statement does not report the forgotten lines before its last one",
-                        new Edit(MAC + "StatementBook", "hasGap |= !line.previous.precedes(last, from);", "")),
+                        new Edit(MAC + "StatementBook", "hasGap |= !line.previous().precedes(last, from);", "")),
                 bug(
                         "period-misses-its-first-moment",
                         "statements and past balances count a payment at the given time as earlier",
-                        new Edit(MAC + "StatementBook", "time.isBefore(from)", "!time.isAfter(from)")),
+                        new Edit(MAC + "AccountLine", "time.isBefore(from)", "!time.isAfter(from)")),
                 bug(
                         "open-period-answered",
                         "the ledger gives the balance at a time that has not come",
