@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -300,11 +301,34 @@ class EventFollowerTest {
     }
 
     @Test
-    void aReadThatFindsNothingEndsAfterBoundedWorkAndStillAdvances() throws InterruptedException {
+    void theEventsOfOtherTypesAndSubjectsCostAFollowerNoPage() throws InterruptedException {
         group = ServiceHarness.with(Diary.retaining(5_000));
+        client().call(new WriteAbout("bob", "first"));
         writeMany(2_500, "x");
-        EventFollower<Erased> follower = EventFollower.of(client(), Diary.NAME, Erased.class);
+        client().call(new WriteAbout("bob", "second"));
+        group = group.restoredCopy();
+        EventPage<Change> quiet = page(EventFollower.of(client(), Diary.NAME, "bob", Change.class));
+        assertEquals(List.of("first", "second"), texts(quiet));
+        assertTrue(quiet.isCaughtUp());
+        assertTrue(page(EventFollower.ofAllSubjects(client(), Diary.NAME, Erased.class))
+                .isCaughtUp());
+    }
+
+    @Test
+    void aReadOfHiddenEventsEndsAfterBoundedWorkAndRunsTheGuardOnceForEachTopic() throws InterruptedException {
+        List<String> checked = new ArrayList<>();
+        group = ServiceHarness.with(Services.mount(Diary.NAME, service -> {
+            service.event(Written.class, (subject, reader) -> !checked.add(subject));
+            service.command(Write.class, (write, call) -> {
+                call.publish(write.text(), new Written(0, ""));
+                return 0L;
+            });
+            return service;
+        }));
+        writeMany(2_500, "x");
+        EventFollower<Written> follower = EventFollower.ofAllSubjects(client(), Diary.NAME, Written.class);
         assertFalse(page(follower).isCaughtUp());
+        assertEquals(1, Collections.frequency(checked, "x"));
         assertEquals(2_500, page(follower).position().number());
     }
 
@@ -383,7 +407,7 @@ class EventFollowerTest {
     void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
         write("a", "b", "c", "d");
         assertEquals(
-                "4-e2c8a44301f10000 264cb192",
+                "4-e2c8a44301f10000 0da1b4ed",
                 page(fromOldest()).position() + " "
                         + group.stateRoots()
                                 .getOrDefault(Diary.NAME, Digest.ZERO)

@@ -47,6 +47,7 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
 
     /**
      * The answer. A page with {@link Outcome#MORE} does not depend on later events, so replicas agree on it under load.
+     * The exception is a page that has used up its lookups in the index, which takes many topics.
      *
      * @param position the last event that was examined. Without a page, it is the position before the oldest retained event
      * @param recovered with {@link Outcome#OTHER_HISTORY}: the last event that the latest recovery kept, if the query's
@@ -97,6 +98,11 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
     /** In a topic, this name stands for all events that implement a sealed interface. No class has such a name. */
     public static String casesOf(String sealedInterface) {
         return sealedInterface + ".*";
+    }
+
+    /** The sealed interface in a name from {@link #casesOf}. */
+    public static Optional<String> interfaceIn(String name) {
+        return name.endsWith(".*") ? Optional.of(name.substring(0, name.length() - 2)) : Optional.empty();
     }
 
     public static boolean isForAllSubjects(String topic) {

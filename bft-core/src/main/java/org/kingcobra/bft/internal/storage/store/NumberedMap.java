@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.storage.store;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import java.util.Iterator;
 import java.util.Map;
@@ -21,10 +20,6 @@ public final class NumberedMap<V> {
         this.values = values;
     }
 
-    public long size() {
-        return map.size();
-    }
-
     public Optional<V> get(long number) {
         return Optional.ofNullable(map.get(SortKey.of(number))).map(this::decode);
     }
@@ -32,14 +27,6 @@ public final class NumberedMap<V> {
     public void put(long number, V value) {
         SortKey key = SortKey.of(number);
         map.write(key, map.get(key), values.encode(value));
-    }
-
-    /** Removes the entry with the lowest number from a map that has one, and returns it. */
-    public Map.Entry<Long, V> removeFirst() {
-        Map.Entry<SortKey, ByteString> first =
-                map.entries(KeyBounds.ALL, /* isReversed= */ false).next();
-        map.write(first.getKey(), first.getValue(), null);
-        return decoded(first);
     }
 
     /** The entry with the lowest number from {@code from} to before {@code until}. */
@@ -62,12 +49,6 @@ public final class NumberedMap<V> {
     public void remove(long number) {
         SortKey key = SortKey.of(number);
         map.write(key, requireNonNull(map.get(key)), null);
-    }
-
-    /** The entries with greater numbers, ascending. */
-    public Iterable<Map.Entry<Long, V>> after(long number) {
-        KeyBounds later = KeyBounds.from(SortKey.of(number).next());
-        return () -> Iterators.transform(map.entries(later, /* isReversed= */ false), this::decoded);
     }
 
     private Map.Entry<Long, V> decoded(Map.Entry<SortKey, ByteString> entry) {
