@@ -1,4 +1,5 @@
 import com.google.protobuf.ByteString;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.*;
 import org.kingcobra.mac.*;
@@ -28,6 +29,10 @@ public class QueueAndTopic {
             alice.call(new PublishMessage("news", ByteString.copyFromUtf8("open on Sunday")));
             var page = bob.call(new FetchMessages("news", next, 10));
             System.out.println(page.messages().get(0).body().toStringUtf8()); // prints: open on Sunday
+
+            alice.call(new PublishMessage("news", ByteString.copyFromUtf8("storm at noon"), "warning"));
+            var warnings = bob.call(new FetchMessages("news", next, 10, Set.of("warning")));
+            System.out.println(warnings.messages().get(0).body().toStringUtf8()); // prints: storm at noon
         }
     }
 }

@@ -2,10 +2,12 @@ package org.kingcobra.market;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
@@ -210,11 +212,21 @@ public final class MarketCommands {
         }
     }
 
-    /** Appends a message to a topic, and answers with its number. */
-    public record PublishMessage(String topic, ByteString body) implements Command<Long> {
+    /**
+     * Appends a message to a topic, and answers with its number.
+     *
+     * @param type a name by which subscribers select messages, or an empty string for none
+     */
+    public record PublishMessage(String topic, ByteString body, String type) implements Command<Long> {
         public PublishMessage {
             MarketArguments.name("topic", topic);
             MarketArguments.body(body);
+            MarketArguments.messageType(type);
+        }
+
+        /** A message without a type. */
+        public PublishMessage(String topic, ByteString body) {
+            this(topic, body, "");
         }
     }
 
@@ -235,19 +247,30 @@ public final class MarketCommands {
     /**
      * Fetches 1 to {@link MarketLimits#FETCH_MESSAGES} retained messages for a subscriber. It is a command because it
      * marks topic and subscription as used.
+     *
+     * @param types at most {@link MarketLimits#FETCH_TYPES} types of the wanted messages, or none for all messages. Messages of other
+     *     types add nothing to the cost
      */
-    public record FetchMessages(String topic, long fromNumber, int most) implements Command<MessagePage> {
+    public record FetchMessages(String topic, long fromNumber, int most, Set<String> types)
+            implements Command<MessagePage> {
         public FetchMessages {
             MarketArguments.name("topic", topic);
             MarketArguments.number("message", fromNumber);
             MarketArguments.count("messages", most, MarketLimits.FETCH_MESSAGES);
+            MarketArguments.messageTypes(types);
+            types = ImmutableSortedSet.copyOf(types);
+        }
+
+        /** Fetches the messages of all types. */
+        public FetchMessages(String topic, long fromNumber, int most) {
+            this(topic, fromNumber, most, Set.of());
         }
     }
 
     /**
      * Part of a topic.
      *
-     * @param nextNumber the number of the message that will be published next
+     * @param nextNumber the number of the message that will be published next. Continue there, or after the last message if the page is full
      */
     public record MessagePage(List<TopicMessage> messages, long nextNumber) {}
 

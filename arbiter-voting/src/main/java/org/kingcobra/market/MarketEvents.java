@@ -29,11 +29,21 @@ public final class MarketEvents {
      *
      * @param number counted within the topic from 1, without a gap
      * @param source the operation that published it; the operation numbers of one instance rise within a topic
+     * @param type as its publisher has named it; empty if it has none
      */
-    public record TopicMessage(long number, OperationId source, ByteString body) {
+    public record TopicMessage(long number, OperationId source, ByteString body, String type) {
         public TopicMessage {
             MarketArguments.number("message", number);
             MarketArguments.body(body);
+            MarketArguments.messageType(type);
+        }
+    }
+
+    /** A message with a type is also published as this event, for the listeners of that type alone. */
+    public record TypedMessage(TopicMessage message) {
+        /** The event's subject. */
+        public static String subject(String topic, String type) {
+            return topic + "/" + type;
         }
     }
 

@@ -78,6 +78,8 @@ public final class MarketLimits {
     public static final int MESSAGE_OVERHEAD_BYTES = 128;
     /** The most messages in one answer. */
     public static final int FETCH_MESSAGES = 256;
+    /** The most message types that one fetch may ask for. */
+    public static final int FETCH_TYPES = 16;
 
     public static final int QUEUES_PER_CLIENT = 16;
     public static final int QUEUES = 256;

@@ -1,6 +1,7 @@
 package org.kingcobra.market;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.kingcobra.market.MarketBench.BELLA;
 import static org.kingcobra.market.MarketBench.BORIS;
 import static org.kingcobra.market.MarketBench.bytes;
@@ -9,11 +10,18 @@ import static org.kingcobra.market.MarketBench.done;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.DeleteTopic;
 import org.kingcobra.market.MarketCommands.FetchMessages;
@@ -22,6 +30,7 @@ import org.kingcobra.market.MarketCommands.PublishMessage;
 import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketCommands.Unsubscribe;
 import org.kingcobra.market.MarketEvents.TopicMessage;
+import org.kingcobra.market.MarketEvents.TypedMessage;
 
 class TopicTest {
     private final MarketBench bench = MarketBench.empty();
@@ -47,6 +56,69 @@ class TopicTest {
         assertEquals(
                 1,
                 done(boris.submit(new FetchMessages("news", 1, 1))).messages().size());
+    }
+
+    @Test
+    void aSubscriberGetsOnlyItsTypesInTheOrderOfTheTopic() {
+        done(bella.submit(new CreateTopic("news")));
+        done(bella.submit(new CreateTopic("other")));
+        done(boris.submit(new Subscribe("news")));
+        List<TopicMessage> pushed = new ArrayList<>();
+        boris.on(TypedMessage.class, TypedMessage.subject("news", "storm"), event -> pushed.add(event.message()));
+        for (String type : List.of("storm", "rain", "", "sun", "storm", "rain", "storms")) {
+            done(bella.submit(new PublishMessage("news", bytes("x"), type)));
+            done(bella.submit(new PublishMessage("other", bytes("y"), type)));
+        }
+
+        assertEquals(List.of(1L, 4L, 5L), numbers(1, 10, "sun", "storm"));
+        assertEquals(List.of(2L, 5L), numbers(2, 2, "storm", "rain"));
+        assertEquals(List.of(3L), numbers(1, 10, ""));
+        assertEquals(List.of(), numbers(1, 10, "snow"));
+        assertEquals(7, numbers(1, 10).size());
+        assertEquals(
+                done(boris.submit(new FetchMessages("news", 1, 10, Set.of("storm"))))
+                        .messages(),
+                pushed);
+        assertThrows(IllegalArgumentException.class, () -> new PublishMessage("news", bytes("x"), "a/b"));
+    }
+
+    /** Answers with the steps that a fetch takes. */
+    record Measure(FetchMessages fetch) implements Command<Long> {}
+
+    @Test
+    void theMessagesOfOtherTypesAddNoWorkToAFetch() {
+        Client client = ServiceHarness.with(
+                        Ledger.mount(LedgerConfiguration.defaults(MarketBench.MINT.id(), 1)
+                                .withGrant(MarketService.TAG)),
+                        MarketService.mount(MarketBench.AUTHORITY.id()),
+                        Services.mount("meter", service -> {
+                            WorkMeter work =
+                                    Services.unwrap(service, StateSpace.class).work();
+                            service.command(Measure.class, (measure, call) -> {
+                                long before = work.stepsLeft();
+                                assertEquals(
+                                        1, call.call(measure.fetch()).messages().size());
+                                return before - work.stepsLeft();
+                            });
+                            return service;
+                        }))
+                .client(BORIS);
+        client.call(new CreateTopic("news"));
+        client.call(new Subscribe("news"));
+        client.call(new PublishMessage("news", bytes("x"), "storm"));
+        Measure storms = new Measure(new FetchMessages("news", 1, 10, Set.of("storm")));
+        long alone = client.call(storms);
+
+        for (int i = 0; i < 100; i++) {
+            client.call(new PublishMessage("news", bytes("x"), "rain"));
+        }
+        assertEquals(alone, client.call(storms));
+    }
+
+    private List<Long> numbers(long from, int most, String... types) {
+        return done(boris.submit(new FetchMessages("news", from, most, Set.of(types)))).messages().stream()
+                .map(TopicMessage::number)
+                .toList();
     }
 
     @Test

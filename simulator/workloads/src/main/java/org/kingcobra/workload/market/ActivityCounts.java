@@ -14,6 +14,8 @@ final class ActivityCounts {
         ORDERS,
         READINGS,
         CRASHES,
+        /** Pages of a topic that have skipped a message of another type. */
+        FILTERED_PAGES,
         /** Retries after a crash whose first attempt had already run. */
         RETRIES,
         /** Each proof of fraud that a victim has submitted. */

@@ -63,7 +63,7 @@ import org.kingcobra.workload.market.Participant.Thrown;
  *       observation counts once.
  *   <li>{@code faults-are-reported}: a cheat is convicted as soon as a victim has shown what the cheat signed.
  *   <li>{@code service-never-throws}: the shipped client classes throw nothing at an honest client.
- *   <li>{@code correct-replies}: an outsider reads no trade and no case, neither by a query nor as an event.
+ *   <li>{@code correct-replies}: an outsider reads no trade and no case, neither by a query nor as an event. The pages and events of the topic follow one sequence.
  * </ul>
  */
 final class MarketInvariants implements Check {
@@ -131,6 +131,7 @@ final class MarketInvariants implements Check {
             known.model().takeUnpaid();
         }
         known.model().takeWrong().forEach(what -> findings.add(DEADLINES_ARE_MET, event, what));
+        known.model().topic.takeWrong().forEach(what -> findings.add(CORRECT_REPLIES, event, what));
         known.model().court.takeWrong().forEach(wrong -> findings.add(wrong.invariant(), event, wrong.what()));
         known.failures().stream()
                 .filter(thrown -> !dishonest.contains(thrown.at()))
@@ -269,6 +270,9 @@ final class MarketInvariants implements Check {
         MarketModel model = known.model();
         eventIn(leaf, Verdict.class).ifPresent(model.court::heard);
         eventIn(leaf, Received.class).ifPresent(model::heard);
+        eventIn(leaf, MarketEvents.TopicMessage.class)
+                .or(() -> eventIn(leaf, MarketEvents.TypedMessage.class).map(MarketEvents.TypedMessage::message))
+                .ifPresent(message -> model.topic.heard(leaf.topic().orElseThrow(), message));
         eventIn(leaf, MarketEvents.RequestOpened.class).ifPresent(model::heard);
         eventIn(leaf, MarketEvents.RequestClosed.class).ifPresent(model::heard);
         eventIn(leaf, TradeSettled.class).ifPresent(model::heard);

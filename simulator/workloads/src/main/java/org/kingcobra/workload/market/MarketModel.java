@@ -71,6 +71,7 @@ final class MarketModel implements Model {
     final FraudModel cheats = new FraudModel();
     final CourtModel court;
 
+    final TopicModel topic;
     private final QueueModel queue;
     private final ActivityCounts tally;
 
@@ -85,6 +86,7 @@ final class MarketModel implements Model {
     MarketModel(ActivityCounts tally, RunningTime running) {
         this.running = running;
         this.queue = new QueueModel(wrong, running);
+        this.topic = new TopicModel(tally);
         this.tally = tally;
         this.court = new CourtModel(tally, running);
     }
@@ -235,6 +237,7 @@ final class MarketModel implements Model {
 
     private void market(ByteString payload, ClientId signer, Reply reply) {
         queue.answered(payload, signer, reply);
+        topic.answered(payload, reply);
         if (reply.isDone()) {
             court.done(payload, signer, reply, nowMicros);
             NamedRequest.decode(payload, PurchaseOrder.class)

@@ -2,7 +2,9 @@ package org.kingcobra.workload.market;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.kingcobra.bft.Client;
 import org.kingcobra.market.MarketCommands.Acknowledge;
 import org.kingcobra.market.MarketCommands.ClaimItem;
@@ -12,21 +14,32 @@ import org.kingcobra.market.MarketCommands.Enqueue;
 import org.kingcobra.market.MarketCommands.FetchMessages;
 import org.kingcobra.market.MarketCommands.PublishMessage;
 import org.kingcobra.market.MarketCommands.Subscribe;
+import org.kingcobra.market.MarketEvents.TypedMessage;
 import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MarketStatus;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
-/** One queue that is often full, and one topic. */
+/** One queue that is often full, and one topic with messages of several types. */
 final class QueueActivity extends Activity {
     static final String QUEUE = "work";
     static final int CAPACITY = 3;
     private static final String TOPIC = "news";
+    private static final int PAGE_MESSAGES = 3;
+    private static final List<String> TYPES = List.of("", "rain", "rain", "alarm");
+    private static final List<Set<String>> FILTERS =
+            List.of(Set.of(), Set.of("alarm"), Set.of("alarm", "rain"), Set.of("", "alarm"));
 
     private final ArrayDeque<Long> claimed = new ArrayDeque<>();
-    private long heard;
+    private final Set<String> filter;
+    private long nextMessage = 1;
 
     QueueActivity(Role role, Client client, RandomStream random) {
         super(role, client, random);
+        filter = FILTERS.get(random.below(FILTERS.size()));
+        if (filter.size() == 1) {
+            client.on(TypedMessage.class, TypedMessage.subject(TOPIC, "alarm"), alarm -> fetch());
+        }
     }
 
     @Override
@@ -44,11 +57,22 @@ final class QueueActivity extends Activity {
                         .thenAccept(answer -> answer.value()
                                 .ifPresent(claim -> work(claim.item().number()))));
             case 4, 5 -> Optional.ofNullable(claimed.poll()).ifPresent(number -> send(new Acknowledge(QUEUE, number)));
-            case 6 -> send(new PublishMessage(TOPIC, body));
-            default ->
-                role.expect(client.submit(new FetchMessages(TOPIC, heard + 1, 4))
-                        .thenAccept(answer -> answer.value().ifPresent(page -> heard = page.nextNumber() - 1)));
+            case 6 -> send(new PublishMessage(TOPIC, body, TYPES.get(random.below(TYPES.size()))));
+            default -> fetch();
         }
+    }
+
+    private void fetch() {
+        role.expect(client.submit(new FetchMessages(TOPIC, nextMessage, PAGE_MESSAGES, filter))
+                .thenAccept(answer -> {
+                    if (answer.is(MarketStatus.MESSAGE_NO_LONGER_RETAINED)) {
+                        nextMessage = Long.parseLong(answer.explanation());
+                    }
+                    answer.value()
+                            .ifPresent(page -> nextMessage = page.messages().size() < PAGE_MESSAGES
+                                    ? page.nextNumber()
+                                    : page.messages().get(PAGE_MESSAGES - 1).number() + 1);
+                }));
     }
 
     /** Some items are acknowledged at once, some later and some never. */

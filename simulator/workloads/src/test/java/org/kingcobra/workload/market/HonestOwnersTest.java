@@ -75,6 +75,7 @@ class HonestOwnersTest {
         System.out.println("market in " + runs + " runs: " + tally);
         assertTrue(tally.of(Kind.CRASHES) > actions(tally) / 100, tally.toString());
         assertTrue(tally.of(Kind.SLIPS) > 0 && tally.of(Kind.RETRIES) > 0, tally.toString());
+        assertTrue(tally.of(Kind.FILTERED_PAGES) > 0, tally.toString());
         assertTrue(tally.of(Kind.PROOFS) >= tally.of(Kind.CONVICTIONS), tally.toString());
     }
 }
