@@ -86,9 +86,8 @@ class EventIndexTest {
 
     @Test
     void aSearchWithManyLookupsEndsEarlyAndAdvances() {
-        add(40_000, 40_000, number -> "Paid/" + number % 10_000);
-        Set<String> topics =
-                IntStream.range(0, 256).mapToObj(i -> "Paid/" + 39 * i).collect(Collectors.toSet());
+        add(50_000, 50_000, number -> "Paid/" + number % 256);
+        Set<String> topics = IntStream.range(0, 256).mapToObj(i -> "Paid/" + i).collect(Collectors.toSet());
         long passed = index.search(expired, newest).run(0, topics, number -> true);
         assertTrue(passed > 0 && passed < newest, "ended at " + passed);
     }

@@ -47,7 +47,7 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
 
     /**
      * The answer. A page with {@link Outcome#MORE} does not depend on later events, so replicas agree on it under load.
-     * The exception is a page that has used up its lookups in the index, which takes many topics.
+     * The exception is a page that has used up its work in the index, which takes many topics.
      *
      * @param position the last event that was examined. Without a page, it is the position before the oldest retained event
      * @param recovered with {@link Outcome#OTHER_HISTORY}: the last event that the latest recovery kept, if the query's
