@@ -10,6 +10,11 @@ record RunSizes(int pageBytes) {
         return pageBytes / 16;
     }
 
+    /** A merge writes a smaller page anew, even if no other run has a key within it: 32 KiB. */
+    int keptBytesMin() {
+        return pageBytes / 2;
+    }
+
     private long rangePages() {
         return Math.max(4, pageBytes / 2048);
     }
