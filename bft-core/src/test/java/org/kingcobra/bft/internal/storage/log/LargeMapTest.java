@@ -105,6 +105,25 @@ class LargeMapTest extends LogScene {
     }
 
     @Test
+    void pagesThatAMergeHasKeptOutlastTheSnapshotsOfTheirOldRun() throws MalformedStateException {
+        log.keepPages(action -> map.forEachRunPage(action));
+        map.write(keyOf(ENTRIES), null, value(ENTRIES));
+        map.markStale();
+        journal.commit();
+        storage.pageBytesRead = 0;
+        assertTrue(Compaction.afterBatch(List.of(map), Journal.PAGE_BYTES) < MAP_BYTES / 5);
+        assertTrue(storage.pageBytesRead < MAP_BYTES / 5, storage.pageBytesRead + " bytes");
+        assertEquals(1, map.usage().get(0).runBytes().size());
+        for (long sequence = 20; sequence <= 40; sequence += 10) {
+            checkpoint(sequence, map.pages());
+            syncAll();
+        }
+        assertEquals(List.of(), restart());
+        readAll();
+        assertEquals(value(ENTRIES), map.get(keyOf(ENTRIES)));
+    }
+
+    @Test
     void anInstallReadsNoPageOfAMapAlthoughATransferBringsNoIndex() throws MalformedStateException {
         List<Page> sent =
                 map.pages().stream().map(page -> Page.of(page.bytes())).toList();
