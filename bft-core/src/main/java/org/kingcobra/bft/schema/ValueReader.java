@@ -1,5 +1,6 @@
 package org.kingcobra.bft.schema;
 
+import com.google.common.base.Utf8;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -16,9 +17,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.math.RoundingMode;
-import java.time.LocalDate;
-import java.time.Period;
-import java.time.temporal.TemporalAccessor;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -30,13 +30,12 @@ import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Invariants;
-import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Plan.Slot;
 import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;
 import org.kingcobra.bft.schema.Shape.Field;
 import org.kingcobra.bft.schema.Shape.Generated;
 import org.kingcobra.bft.schema.Shape.ListOf;
-import org.kingcobra.bft.schema.Shape.OptionalOf;
 import org.kingcobra.bft.schema.Shape.Scalar;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
@@ -48,6 +47,7 @@ import org.kingcobra.bft.schema.Shape.Union;
  */
 final class ValueReader {
     private static final int VARINT_BITS = 7;
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
     /** The largest set or map of a request that a constructor may pass to {@code Set.copyOf} or {@code Map.copyOf}. */
     private static final int REHASHED_MAX = 256;
@@ -55,7 +55,13 @@ final class ValueReader {
     /** The parsers of {@code java.time} allocate about as much as this many further values. */
     private static final int PARSED_TIME_VALUES = 4;
 
-    private final CodedInputStream input;
+    private final byte[] input;
+    private int position;
+
+    /** The end of the message or the packed list that is being read. */
+    private int limit;
+
+    private boolean isCompiled;
     private final int version;
     private final boolean skipsUnknown;
     private long valuesLeft;
@@ -65,9 +71,9 @@ final class ValueReader {
     private UnaryOperator<Object> ids = UnaryOperator.identity();
 
     /** The record that is being read, and its field, if the reader is within one. */
-    private @Nullable Struct atStruct;
+    private @Nullable Plan atStruct;
 
-    private @Nullable Field atField;
+    private @Nullable Slot atField;
     private boolean isConstructing;
 
     /**
@@ -75,7 +81,8 @@ final class ValueReader {
      * @param valuesMax bounds the memory: fields and elements in all, whether they are written or left out
      */
     ValueReader(ByteString bytes, int version, boolean skipsUnknown, long valuesMax) {
-        this.input = bytes.newCodedInput();
+        this.input = bytes.toByteArray();
+        this.limit = input.length;
         this.version = version;
         this.skipsUnknown = skipsUnknown;
         this.valuesLeft = valuesMax;
@@ -98,79 +105,95 @@ final class ValueReader {
         if (atStruct == null) {
             return CoreReason.INVALID_ENCODING.with();
         } else if (isConstructing) {
-            return CoreReason.CONSTRUCTOR_FAILED.with(atStruct.name());
+            return CoreReason.CONSTRUCTOR_FAILED.with(atStruct.struct().name());
         }
         return atField == null
-                ? CoreReason.INVALID_FIELD_ORDER.with(atStruct.name())
-                : CoreReason.INVALID_FIELD.with(atField.name(), atStruct.name());
+                ? CoreReason.INVALID_FIELD_ORDER.with(atStruct.struct().name())
+                : CoreReason.INVALID_FIELD.with(atField.name, atStruct.struct().name());
     }
 
     /** Reads up to the input's limit. A record's constructor may throw any {@link RuntimeException}. */
-    private Object message(Shape shape) throws IOException {
+    private Object message(Plan plan) throws IOException {
         if (++depth > WireFormatRules.DEPTH_MAX) {
             throw new IOException("expected records nested at most " + WireFormatRules.DEPTH_MAX + " deep");
         }
         Object value;
-        if (shape instanceof Struct struct) {
-            Struct outerStruct = atStruct;
-            Field outerField = atField;
-            value = struct(struct);
+        if (plan.kind == Plan.Kind.STRUCT) {
+            Plan outerStruct = atStruct;
+            Slot outerField = atField;
+            value = construct(plan, fields(plan));
             atStruct = outerStruct;
             atField = outerField;
-        } else if (shape instanceof Union union) {
-            value = union(union);
+        } else if (plan.kind == Plan.Kind.UNION) {
+            value = union(plan);
         } else {
-            value = generated(((Generated) shape).prototype());
+            value = generated(((Generated) plan.shape).prototype());
         }
         depth--;
         return value;
     }
 
-    private Object struct(Struct struct) throws IOException {
-        List<Field> fields = struct.fields();
-        int known = fields.size();
-        while (known > 0 && fields.get(known - 1).since() > version) {
+    /** Reads the values of all fields of a struct. */
+    private Object[] fields(Plan plan) throws IOException {
+        Slot[] slots = plan.slots;
+        int known = slots.length;
+        while (known > 0 && slots[known - 1].since > version) {
             known--;
         }
         count(known);
-        atStruct = struct;
+        atStruct = plan;
         atField = null;
-        Object[] values = new Object[fields.size()];
+        Object[] values = new Object[slots.length];
         int last = -1;
-        for (int tag = tag(); tag != 0; tag = tag()) {
+        while (position < limit) {
+            int tag = tag();
             int index = WireFormat.getTagFieldNumber(tag) - 1;
             if (index < known) {
-                Field field = fields.get(index).at(version);
+                Slot field = slots[index].at(version);
                 atField = field;
                 if (isRequest) {
-                    checkPlace(field, tag, index - last);
+                    checkPlace(field.plan, tag, index - last);
                 }
-                values[index] = field(field.shape(), tag, values[index]);
+                values[index] = field(field.plan, tag, values[index]);
                 atField = null;
                 last = index;
             } else {
-                skip(tag, struct.name());
+                skip(tag, plan.struct().name());
             }
         }
         for (int i = 0; i < values.length; i++) {
-            Object value = values[i] == null ? Shape.zeroOf(fields.get(i).shape()) : values[i];
-            atField = fields.get(i).at(version);
-            if (value == null) {
-                throw new IOException("expected the field " + fields.get(i).name() + " of " + struct.name());
+            Slot slot = slots[i];
+            if (values[i] == null && slot.zero != null) {
+                values[i] = slot.zero;
+            } else if (values[i] == null) {
+                atField = slot.at(version);
+                throw new IOException("expected the field " + slot.name + " of "
+                        + plan.struct().name());
+            } else if (slot.plan.kind == Plan.Kind.LIST) {
+                atField = slot.at(version);
+                values[i] = collect((ListOf) slot.plan.shape, ((ImmutableList.Builder<?>) values[i]).build());
             }
-            values[i] = value instanceof ImmutableList.Builder<?> list
-                    ? collect((ListOf) fields.get(i).shape(), list.build())
-                    : value;
         }
         atField = null;
-        isConstructing = struct.type().isRecord();
+        return values;
+    }
+
+    private Object construct(Plan plan, Object[] values) throws IOException {
+        if (plan.isInstant && !isRequest) {
+            return Instant.ofEpochSecond((Long) values[0], (Integer) values[1]);
+        }
+        Struct struct = plan.struct();
+        CompiledRecord compiled = plan.compiled(isCompiled);
+        isConstructing = plan.hasRecordType;
         if (isRequest && isConstructing) {
             checkRehashing(struct, values);
         }
-        Object value = struct.constructor().apply(values);
-        checkStaysEmpty(struct, values, value);
+        Object value = compiled == null ? struct.constructor().apply(values) : compiled.create(values);
+        if (values.length > 0 && plan.slots[values.length - 1].since > 1) {
+            checkStaysEmpty(struct, compiled, values, value);
+        }
         if (isRequest) {
-            checkTidying(struct, values, value);
+            checkTidying(struct, values, fieldsOf(struct, compiled, value));
         }
         isConstructing = false;
         return value;
@@ -204,7 +227,7 @@ final class ValueReader {
         }
         Object[] kept;
         try {
-            kept = fieldsOf(struct, struct.constructor().apply(shortened));
+            kept = fieldsOf(struct, null, struct.constructor().apply(shortened));
         } catch (RuntimeException refused) {
             Invariants.stopUnlessCommon(refused);
             return; // It may accept the whole value.
@@ -225,9 +248,9 @@ final class ValueReader {
     }
 
     /** @param advance the field's number less that of the field before it */
-    private static void checkPlace(Field field, int tag, int advance) throws IOException {
-        boolean isList = field.shape() instanceof ListOf;
-        boolean repeats = isList && !WireFormatRules.isPacked(((ListOf) field.shape()).element());
+    private static void checkPlace(Plan field, int tag, int advance) throws IOException {
+        boolean isList = field.kind == Plan.Kind.LIST;
+        boolean repeats = isList && !field.inner().isPacked();
         require(advance >= (repeats ? 0 : 1), "expected each field once, by ascending number");
         require(
                 !isList || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED,
@@ -238,84 +261,87 @@ final class ValueReader {
      * A record's constructor may tidy its fields. It runs at a Java client and again at each replica, so tidy fields must
      * stay as they are. Two runs must agree too, or any caller could make the replicas diverge.
      */
-    private static void checkTidying(Struct struct, Object[] given, Object value) throws IOException {
-        Object[] tidy = fieldsOf(struct, value);
+    private static void checkTidying(Struct struct, Object[] given, Object[] tidy) throws IOException {
         if (Arrays.equals(given, tidy)) {
             return;
         }
         require(struct.type().isRecord(), "expected nanos of less than a second, with the canonical sign");
         require(
-                Arrays.equals(tidy, fieldsOf(struct, struct.constructor().apply(given))),
+                Arrays.equals(tidy, fieldsOf(struct, null, struct.constructor().apply(given))),
                 "the constructor creates different records from equal fields: use no clock and no random"
                         + " numbers in it");
         require(
-                Arrays.equals(tidy, fieldsOf(struct, struct.constructor().apply(tidy))),
+                Arrays.equals(tidy, fieldsOf(struct, null, struct.constructor().apply(tidy))),
                 "the constructor changes fields that it has already normalized: compute in a factory"
                         + " method instead");
     }
 
-    private static Object[] fieldsOf(Struct struct, Object value) {
+    private static Object[] fieldsOf(Struct struct, @Nullable CompiledRecord compiled, Object value) {
         Object[] values = new Object[struct.fields().size()];
-        Arrays.setAll(values, i -> struct.fields().get(i).accessor().apply(value));
+        for (int i = 0; i < values.length; i++) {
+            values[i] = fieldOf(struct, compiled, i, value);
+        }
         return values;
     }
 
+    private static Object fieldOf(Struct struct, @Nullable CompiledRecord compiled, int index, Object value) {
+        return compiled == null ? struct.fields().get(index).accessor().apply(value) : compiled.get(index, value);
+    }
+
     /** With a default in a new field, a new release would store other bytes than an old one. */
-    static void checkStaysEmpty(Struct struct, Object[] given, Object record) throws IOException {
+    static void checkStaysEmpty(Struct struct, @Nullable CompiledRecord compiled, Object[] given, Object record)
+            throws IOException {
         List<Field> fields = struct.fields();
         for (int i = given.length - 1; i >= 0 && fields.get(i).since() > 1; i--) {
             Field field = fields.get(i);
             if (given[i].equals(Shape.zeroOf(field.shape()))
-                    && !given[i].equals(field.accessor().apply(record))) {
+                    && !given[i].equals(fieldOf(struct, compiled, i, record))) {
                 throw new IOException("expected the constructor of " + struct.name() + " to leave the new field "
                         + field.name() + " empty: supply a default where the field is used");
             }
         }
     }
 
+    private Object field(Plan plan, int tag, @Nullable Object earlier) throws IOException {
+        if (plan.kind == Plan.Kind.OPTIONAL) {
+            return Optional.of(tagged(plan.inner(), tag));
+        }
+        return plan.kind == Plan.Kind.LIST ? elements(plan.inner(), tag, earlier) : tagged(plan, tag);
+    }
+
     @SuppressWarnings("unchecked") // Only this method makes the earlier value of a list.
-    private Object field(Shape shape, int tag, @Nullable Object earlier) throws IOException {
-        if (shape instanceof OptionalOf optional) {
-            return Optional.of(tagged(optional.element(), tag));
-        }
-        if (!(shape instanceof ListOf list)) {
-            return tagged(shape, tag);
-        }
+    private Object elements(Plan element, int tag, @Nullable Object earlier) throws IOException {
         ImmutableList.Builder<Object> elements =
                 earlier == null ? ImmutableList.builder() : (ImmutableList.Builder<Object>) earlier;
-        if (WireFormatRules.isPacked(list.element())
-                && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-            int outer = input.pushLimit(length());
-            while (input.getBytesUntilLimit() > 0) {
+        if (element.isPacked() && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+            int outer = pushLimit();
+            while (position < limit) {
                 count(1);
-                elements.add(value(list.element()));
+                elements.add(value(element));
             }
-            input.popLimit(outer);
+            limit = outer;
         } else {
             count(1);
-            elements.add(tagged(list.element(), tag));
+            elements.add(tagged(element, tag));
         }
         return elements;
     }
 
-    private Object union(Union union) throws IOException {
+    private Object union(Plan union) throws IOException {
         count(1);
-        int tag = tag();
-        for (Case each : union.cases()) {
-            if (each.number() == WireFormat.getTagFieldNumber(tag) && each.since() <= version) {
-                Object value = tagged(each.shape(), tag);
-                if (input.readTag() == 0) {
-                    return value;
-                }
-                break;
+        int tag = position < limit ? tag() : 0;
+        Slot chosen = union.caseNumbered(WireFormat.getTagFieldNumber(tag));
+        if (chosen != null && chosen.since <= version) {
+            Object value = tagged(chosen.plan, tag);
+            if (position == limit) {
+                return value;
             }
         }
-        throw new IOException("expected one known case of " + union.name());
+        throw new IOException("expected one known case of " + ((Union) union.shape).name());
     }
 
     private Object generated(Message prototype) throws IOException {
-        int limit = input.getBytesUntilLimit();
-        ByteString bytes = ByteString.copyFrom(input.readRawBytes(limit));
+        ByteString bytes = bytes(limit - position);
         if (valuesLeft != Long.MAX_VALUE) {
             valuesLeft = BoundedProtoParser.fieldsLeft(prototype, bytes, (int) valuesLeft);
             count(0);
@@ -366,59 +392,25 @@ final class ValueReader {
         return kept.toByteString();
     }
 
-    /** Reads all of the input as a message. */
-    Object whole(Shape shape, int size) throws IOException {
-        input.pushLimit(size);
-        return message(shape);
+    /**
+     * Reads all of the input as a message.
+     *
+     * @param usesCompiled whether records are created through their {@link CompiledRecord}
+     */
+    Object whole(Plan plan, boolean usesCompiled) throws IOException {
+        isCompiled = usesCompiled;
+        return message(plan);
     }
 
-    private Object tagged(Shape shape, int tag) throws IOException {
-        if (WireFormat.getTagWireType(tag) != WireFormatRules.wireTypeOf(shape)) {
+    private Object tagged(Plan plan, int tag) throws IOException {
+        if (WireFormat.getTagWireType(tag) != plan.wireType) {
             throw new IOException("expected another wire type in field " + WireFormat.getTagFieldNumber(tag));
         }
-        return value(shape);
+        return value(plan);
     }
 
-    private Object value(Shape shape) throws IOException {
-        if (shape instanceof Scalar scalar) {
-            return scalar(scalar);
-        } else if (shape instanceof Converted converted) {
-            Object scalar = scalar(converted.scalar());
-            Object value = converted.fromScalar().apply(scalar);
-            if (value instanceof Period || (value instanceof TemporalAccessor && !(value instanceof LocalDate))) {
-                count(PARSED_TIME_VALUES);
-            }
-            require(
-                    (!isRequest && converted.scalar() != Scalar.INT32)
-                            || converted.toScalar().apply(value).equals(scalar),
-                    "expected a value in its range and in its canonical form");
-            return value instanceof ClientId || value instanceof ClientKey ? ids.apply(value) : value;
-        } else if (shape instanceof Enumeration enumeration) {
-            int ordinal = int32();
-            if (ordinal < 0
-                    || ordinal >= enumeration.constants().size()
-                    || enumeration.since().get(ordinal) > version) {
-                throw new IOException("expected a known constant of " + enumeration.name() + ", got number " + ordinal);
-            }
-            return enumeration.constants().get(ordinal);
-        }
-        int outer = input.pushLimit(length());
-        Object value = message(shape);
-        input.popLimit(outer);
-        return value;
-    }
-
-    /** Reads a length that fits into the enclosing message. */
-    private int length() throws IOException {
-        int length = int32();
-        if (length < 0 || length > input.getBytesUntilLimit()) {
-            throw new IOException("expected a length within its message, got " + length);
-        }
-        return length;
-    }
-
-    private Object scalar(Scalar scalar) throws IOException {
-        return switch (scalar) {
+    private Object value(Plan plan) throws IOException {
+        return switch (plan.kind) {
             case BOOL -> {
                 long value = varint();
                 require(!isRequest || value >>> 1 == 0, "expected 0 or 1");
@@ -427,37 +419,98 @@ final class ValueReader {
             case INT32 -> (Object) int32();
             case INT64 -> (Object) varint();
             case FLOAT -> {
-                int bits = input.readRawLittleEndian32();
+                int bits = (int) fixed(Float.BYTES);
                 float value = Float.intBitsToFloat(bits);
                 require(!isRequest || Float.floatToIntBits(value) == bits, "expected the canonical quiet NaN");
                 yield (Object) value;
             }
             case DOUBLE -> {
-                long bits = input.readRawLittleEndian64();
+                long bits = fixed(Double.BYTES);
                 double value = Double.longBitsToDouble(bits);
                 require(!isRequest || Double.doubleToLongBits(value) == bits, "expected the canonical quiet NaN");
                 yield (Object) value;
             }
-            case STRING -> isRequest ? text() : input.readStringRequireUtf8();
-            case BYTES -> isRequest ? bytes() : input.readBytes();
+            case STRING -> text();
+            case BYTES -> bytes(length());
+            case CONVERTED -> converted(plan);
+            case ENUM -> constant((Enumeration) plan.shape);
+            default -> {
+                int outer = pushLimit();
+                Object value = message(plan);
+                limit = outer;
+                yield value;
+            }
         };
     }
 
-    private String text() throws IOException {
-        ByteString bytes = bytes();
-        require(bytes.isValidUtf8(), "expected UTF-8");
-        return bytes.toStringUtf8();
-    }
-
-    private ByteString bytes() throws IOException {
-        return UnsafeByteOperations.unsafeWrap(input.readRawBytes(length())); // Nobody else has that array.
-    }
-
-    /** It is 0 at the end of a message. */
-    private int tag() throws IOException {
-        if (!isRequest || input.isAtEnd()) {
-            return input.readTag();
+    private Object converted(Plan plan) throws IOException {
+        Converted converted = (Converted) plan.shape;
+        Object scalar = value(plan.inner());
+        Object value = converted.fromScalar().apply(scalar);
+        if (plan.isParsedTime) {
+            count(PARSED_TIME_VALUES);
         }
+        require(
+                (!isRequest && converted.scalar() != Scalar.INT32)
+                        || converted.toScalar().apply(value).equals(scalar),
+                "expected a value in its range and in its canonical form");
+        return isRequest && (value instanceof ClientId || value instanceof ClientKey) ? ids.apply(value) : value;
+    }
+
+    private Object constant(Enumeration enumeration) throws IOException {
+        int ordinal = int32();
+        if (ordinal < 0
+                || ordinal >= enumeration.constants().size()
+                || enumeration.since().get(ordinal) > version) {
+            throw new IOException("expected a known constant of " + enumeration.name() + ", got number " + ordinal);
+        }
+        return enumeration.constants().get(ordinal);
+    }
+
+    /** Reads a length, and makes the end of those bytes the limit. Returns the former limit. */
+    private int pushLimit() throws IOException {
+        int outer = limit;
+        int length = length();
+        limit = position + length;
+        return outer;
+    }
+
+    /** Reads a length that fits into the enclosing message. */
+    private int length() throws IOException {
+        int length = int32();
+        if (length < 0 || length > limit - position) {
+            throw new IOException("expected a length within its message, got " + length);
+        }
+        return length;
+    }
+
+    /** The JDK decodes malformed bytes as the replacement character, so only a text with one needs a check. */
+    private String text() throws IOException {
+        int length = length();
+        String text = new String(input, position, length, StandardCharsets.UTF_8);
+        require(
+                text.indexOf(REPLACEMENT_CHARACTER) < 0 || Utf8.isWellFormed(input, position, length),
+                "expected UTF-8");
+        position += length;
+        return text;
+    }
+
+    private ByteString bytes(int length) {
+        position += length;
+        return length == 0
+                ? ByteString.EMPTY
+                : UnsafeByteOperations.unsafeWrap(Arrays.copyOfRange(input, position - length, position));
+    }
+
+    private long fixed(int count) throws IOException {
+        long bits = 0;
+        for (int i = 0; i < count; i++) {
+            bits |= (nextByte() & 0xFFL) << (Byte.SIZE * i);
+        }
+        return bits;
+    }
+
+    private int tag() throws IOException {
         int tag = int32();
         require(WireFormat.getTagFieldNumber(tag) > 0, "expected field numbers from 1");
         return tag;
@@ -474,19 +527,26 @@ final class ValueReader {
     }
 
     private long varint() throws IOException {
-        if (!isRequest) {
-            return input.readRawVarint64();
-        }
-        long value = 0;
-        for (int shift = 0; ; shift += VARINT_BITS) {
-            byte next = input.readRawByte();
-            require(shift < Long.SIZE - 1 || next == 1, "expected a number of 64 bits");
+        byte first = nextByte();
+        return first >= 0 ? first : longVarint(first);
+    }
+
+    private long longVarint(byte first) throws IOException {
+        long value = first & 0x7FL;
+        for (int shift = VARINT_BITS; ; shift += VARINT_BITS) {
+            byte next = nextByte();
+            require(shift < Long.SIZE - 1 || (isRequest ? next == 1 : next >= 0), "expected a number of 64 bits");
             value |= (next & 0x7FL) << shift;
             if (next >= 0) {
-                require(next > 0 || shift == 0, "expected the shortest varint");
+                require(next > 0 || !isRequest, "expected the shortest varint");
                 return value;
             }
         }
+    }
+
+    private byte nextByte() throws IOException {
+        require(position < limit, "expected more bytes in the message");
+        return input[position++];
     }
 
     private static void require(boolean condition, String expected) throws IOException {
@@ -496,11 +556,13 @@ final class ValueReader {
     }
 
     private void skip(int tag, String message) throws IOException {
+        CodedInputStream rest = CodedInputStream.newInstance(input, position, limit - position);
         if (!skipsUnknown
                 || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP
-                || !input.skipField(tag)) {
+                || !rest.skipField(tag)) {
             throw new IOException("expected no field " + WireFormat.getTagFieldNumber(tag) + " in " + message);
         }
+        position += rest.getTotalBytesRead();
     }
 
     private void count(int values) throws IOException {

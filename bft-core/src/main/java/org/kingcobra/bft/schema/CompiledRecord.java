@@ -1,0 +1,152 @@
+package org.kingcobra.bft.schema;
+
+import static java.lang.invoke.MethodHandles.dropArguments;
+import static java.lang.invoke.MethodHandles.empty;
+import static java.lang.invoke.MethodHandles.filterArguments;
+import static java.lang.invoke.MethodHandles.filterReturnValue;
+import static java.lang.invoke.MethodHandles.foldArguments;
+import static java.lang.invoke.MethodHandles.guardWithTest;
+import static java.lang.invoke.MethodHandles.insertArguments;
+import static java.lang.invoke.MethodType.methodType;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.schema.Plan.Slot;
+
+/**
+ * Calls the accessors and the constructor of one record through method handles, which the JIT compiler turns into straight code.
+ * It knows no rule of the format. It makes the calls that {@link ValueReader} and {@link ValueWriter} would make by reflection, in the
+ * same order, and with the same exceptions.
+ */
+@SuppressWarnings("IllegalCatch") // A method handle declares Throwable.
+final class CompiledRecord {
+    /** The JDK generates a class for a handle after 127 calls. */
+    private static final int WARM_UP_CALLS = 130;
+
+    /** A method handle has fewer than 255 words of arguments, and a {@code long} takes two. */
+    private static final int SPREAD_FIELDS_MAX = 120;
+
+    private static final MethodType WRITER = methodType(void.class, ValueWriter.class, Object.class);
+    private static final MethodType GETTER = methodType(Object.class, int.class, Object.class);
+    private static final MethodType CREATOR = methodType(Object.class, Object[].class);
+
+    private final MethodHandle writer;
+    private final MethodHandle getter;
+    private final MethodHandle creator;
+
+    private CompiledRecord(Plan plan) throws ReflectiveOperationException {
+        MethodHandles.Lookup lookup = MethodHandles.lookup();
+        MethodHandle notNull =
+                lookup.findStatic(Shapes.class, "notNull", methodType(Object.class, Object.class, String.class));
+        List<MethodHandle> writers = new ArrayList<>();
+        List<MethodHandle> getters = new ArrayList<>();
+        for (RecordComponent component : plan.type.getRecordComponents()) {
+            MethodHandle accessor = lookup.unreflect(Shapes.accessible(component.getAccessor(), plan.type));
+            MethodHandle boxed = accessor.asType(methodType(Object.class, Object.class));
+            if (!component.getType().isPrimitive()) {
+                boxed = filterReturnValue(boxed, insertArguments(notNull, 1, Shapes.placeOf(component)));
+            }
+            getters.add(dropArguments(boxed, 0, int.class));
+            writers.add(writer(lookup, plan.slots[writers.size()], accessor, boxed));
+        }
+        writer = skippingNull(lookup, inOrder(writers));
+        getter = getters.isEmpty()
+                ? empty(GETTER)
+                : MethodHandles.tableSwitch(empty(GETTER), getters.toArray(MethodHandle[]::new));
+        creator = skippingNull(lookup, creator(lookup, plan).asType(CREATOR));
+    }
+
+    /** Compiles a record, and lets the JDK generate its classes now instead of within a handler. It runs none of the record's code. */
+    static CompiledRecord of(Plan plan) {
+        try {
+            CompiledRecord compiled = new CompiledRecord(plan);
+            for (int i = 0; i < WARM_UP_CALLS; i++) {
+                compiled.write(null, null);
+                compiled.get(-1, null);
+                compiled.create(null);
+            }
+            return compiled;
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("expected the members that every record has", e);
+        }
+    }
+
+    private static MethodHandle writer(
+            MethodHandles.Lookup lookup, Slot slot, MethodHandle accessor, MethodHandle boxed)
+            throws ReflectiveOperationException {
+        Class<?> type = accessor.type().returnType();
+        boolean isInteger = slot.before == null && (type == long.class || type == int.class);
+        MethodHandle value = isInteger ? accessor.asType(methodType(long.class, Object.class)) : boxed;
+        MethodHandle field = lookup.findVirtual(
+                ValueWriter.class,
+                isInteger ? "integerField" : "field",
+                methodType(void.class, Slot.class, value.type().returnType()));
+        MethodHandle writer = filterArguments(insertArguments(field, 1, slot), 1, value);
+        if (slot.since == 1) {
+            return writer;
+        }
+        MethodHandle has = lookup.findVirtual(ValueWriter.class, "has", methodType(boolean.class, Slot.class));
+        return guardWithTest(insertArguments(has, 1, slot), writer, empty(WRITER));
+    }
+
+    /** A balanced tree keeps the stack short for a record with many fields. */
+    private static MethodHandle inOrder(List<MethodHandle> writers) {
+        if (writers.size() <= 1) {
+            return writers.isEmpty() ? empty(WRITER) : writers.get(0);
+        }
+        int half = writers.size() / 2;
+        return foldArguments(inOrder(writers.subList(half, writers.size())), inOrder(writers.subList(0, half)));
+    }
+
+    private static MethodHandle creator(MethodHandles.Lookup lookup, Plan plan) throws ReflectiveOperationException {
+        if (plan.slots.length > SPREAD_FIELDS_MAX) {
+            return lookup.findVirtual(Function.class, "apply", methodType(Object.class, Object.class))
+                    .bindTo(plan.struct().constructor());
+        }
+        return lookup.unreflectConstructor(Shapes.canonicalConstructor(plan.type))
+                .asFixedArity()
+                .asSpreader(Object[].class, plan.slots.length);
+    }
+
+    /** The handle does nothing if its first argument is null, so that it can be warmed up. */
+    private static MethodHandle skippingNull(MethodHandles.Lookup lookup, MethodHandle handle)
+            throws ReflectiveOperationException {
+        MethodHandle isNull = lookup.findStatic(Objects.class, "isNull", methodType(boolean.class, Object.class))
+                .asType(methodType(boolean.class, handle.type().parameterType(0)));
+        return guardWithTest(isNull, empty(handle.type()), handle);
+    }
+
+    /** Passes each field that the writer's version has to the writer. */
+    void write(@Nullable ValueWriter out, @Nullable Object record) {
+        try {
+            writer.invokeExact(out, record);
+        } catch (Throwable thrown) {
+            throw Shapes.unchecked(thrown);
+        }
+    }
+
+    /** As {@link Shape.Field#accessor}. */
+    Object get(int index, @Nullable Object record) {
+        try {
+            return (Object) getter.invokeExact(index, record);
+        } catch (Throwable thrown) {
+            throw Shapes.unchecked(thrown);
+        }
+    }
+
+    /** As {@link Shape.Struct#constructor}. */
+    Object create(Object @Nullable [] values) {
+        try {
+            return (Object) creator.invokeExact(values);
+        } catch (Throwable thrown) {
+            throw Shapes.unchecked(thrown);
+        }
+    }
+}

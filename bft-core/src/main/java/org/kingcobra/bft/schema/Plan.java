@@ -1,0 +1,219 @@
+package org.kingcobra.bft.schema;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import com.google.protobuf.WireFormat;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.Period;
+import java.time.temporal.TemporalAccessor;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Shape.Converted;
+import org.kingcobra.bft.schema.Shape.Enumeration;
+import org.kingcobra.bft.schema.Shape.Field;
+import org.kingcobra.bft.schema.Shape.ListOf;
+import org.kingcobra.bft.schema.Shape.OptionalOf;
+import org.kingcobra.bft.schema.Shape.Scalar;
+import org.kingcobra.bft.schema.Shape.Struct;
+import org.kingcobra.bft.schema.Shape.Union;
+
+/**
+ * A {@link Shape} as a table for {@link ValueReader} and {@link ValueWriter}. It holds what they would otherwise derive for each
+ * value, such as tags and zeros.
+ */
+final class Plan {
+    enum Kind {
+        BOOL,
+        INT32,
+        INT64,
+        FLOAT,
+        DOUBLE,
+        STRING,
+        BYTES,
+        CONVERTED,
+        ENUM,
+        OPTIONAL,
+        LIST,
+        STRUCT,
+        UNION,
+        GENERATED
+    }
+
+    /** A field of a struct, or a case of a union. */
+    static final class Slot {
+        final String name;
+        final int since;
+        final Plan plan;
+
+        /** The tag of one value. That of a list is length-delimited. */
+        final int tag;
+
+        /** See {@link Shape#zeroOf}. */
+        final @Nullable Object zero;
+
+        /** See {@link Field#before}. It is null for a field that has never changed. */
+        final @Nullable NavigableMap<Integer, Slot> before;
+
+        private Slot(String name, int number, int since, Plan plan, @Nullable NavigableMap<Integer, Slot> before) {
+            this.name = name;
+            this.since = since;
+            this.plan = plan;
+            this.tag = number << 3 | (plan.kind == Kind.OPTIONAL ? plan.inner() : plan).wireType;
+            this.zero = Shape.zeroOf(plan.shape);
+            this.before = before;
+        }
+
+        /** See {@link Field#at}. */
+        Slot at(int version) {
+            Map.Entry<Integer, Slot> former = before == null ? null : before.higherEntry(version);
+            return former == null ? this : former.getValue();
+        }
+    }
+
+    final Shape shape;
+    final Kind kind;
+    final int wireType;
+
+    /** The fields of a struct, or the cases of a union. */
+    final Slot[] slots;
+
+    /** The Java class of a struct or a converted value. */
+    final Class<?> type;
+
+    /** Whether the class is a record. That of a box may be one too, such as {@code ClientId}. */
+    final boolean hasRecordType;
+
+    /** Whether this is a struct for an {@code Instant}, which is common enough for a path without boxing. */
+    final boolean isInstant;
+
+    /** Whether a parser of {@code java.time} reads this converted value. */
+    final boolean isParsedTime;
+
+    private @Nullable Plan inner;
+
+    /** Threads may race for it, because it is immutable, and any instance will do. */
+    private @Nullable CompiledRecord compiled;
+
+    private Plan(Shape shape, Kind kind, int slotCount) {
+        this.shape = shape;
+        this.kind = kind;
+        wireType = WireFormatRules.wireTypeOf(shape);
+        slots = new Slot[slotCount];
+        if (shape instanceof Struct struct) {
+            type = struct.type();
+        } else {
+            type = shape instanceof Converted converted ? converted.type() : Object.class;
+        }
+        hasRecordType = type.isRecord();
+        isInstant = shape instanceof Struct struct && !struct.isBox() && type == Instant.class;
+        isParsedTime =
+                type == Period.class || (TemporalAccessor.class.isAssignableFrom(type) && type != LocalDate.class);
+    }
+
+    /** Returns the plan of a shape, and adds the plans of all records within it to a list. */
+    static Plan of(Shape shape, List<Plan> records) {
+        return of(shape, new IdentityHashMap<>(), records);
+    }
+
+    private static Plan of(Shape shape, IdentityHashMap<Shape, Plan> known, List<Plan> records) {
+        Plan plan = known.get(shape);
+        if (plan != null) {
+            return plan;
+        }
+        plan = empty(shape);
+        if (plan.kind == Kind.STRUCT || plan.kind == Kind.UNION) {
+            known.put(shape, plan); // Only these can contain themselves.
+        }
+        if (plan.hasRecordType && shape instanceof Struct struct && !struct.isBox()) {
+            records.add(plan);
+        }
+        if (shape instanceof Struct struct) {
+            for (Field field : struct.fields()) {
+                plan.slots[field.number() - 1] = slot(field, known, records);
+            }
+        } else if (shape instanceof Union union) {
+            for (int i = 0; i < plan.slots.length; i++) {
+                Case each = union.cases().get(i);
+                plan.slots[i] =
+                        new Slot(each.name(), each.number(), each.since(), of(each.shape(), known, records), null);
+            }
+        } else if (shape instanceof Converted converted) {
+            plan.inner = empty(converted.scalar());
+        } else if (shape instanceof OptionalOf optional) {
+            plan.inner = of(optional.element(), known, records);
+        } else if (shape instanceof ListOf list) {
+            plan.inner = of(list.element(), known, records);
+        }
+        return plan;
+    }
+
+    private static Slot slot(Field field, IdentityHashMap<Shape, Plan> known, List<Plan> records) {
+        NavigableMap<Integer, Slot> before = field.before().isEmpty()
+                ? null
+                : ImmutableSortedMap.copyOf(
+                        Maps.transformValues(field.before(), former -> slot(former, known, records)));
+        return new Slot(field.name(), field.number(), field.since(), of(field.shape(), known, records), before);
+    }
+
+    private static Plan empty(Shape shape) {
+        if (shape instanceof Scalar scalar) {
+            return new Plan(shape, Kind.valueOf(scalar.name()), 0);
+        } else if (shape instanceof Struct struct) {
+            return new Plan(shape, Kind.STRUCT, struct.fields().size());
+        } else if (shape instanceof Union union) {
+            return new Plan(shape, Kind.UNION, union.cases().size());
+        } else if (shape instanceof Converted) {
+            return new Plan(shape, Kind.CONVERTED, 0);
+        } else if (shape instanceof Enumeration) {
+            return new Plan(shape, Kind.ENUM, 0);
+        } else if (shape instanceof OptionalOf) {
+            return new Plan(shape, Kind.OPTIONAL, 0);
+        }
+        return new Plan(shape, shape instanceof ListOf ? Kind.LIST : Kind.GENERATED, 0);
+    }
+
+    /** The element of a list or an optional, or the scalar of a converted value. */
+    Plan inner() {
+        return requireNonNull(inner);
+    }
+
+    /** Whether a list of these is packed into one field. */
+    boolean isPacked() {
+        return wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    }
+
+    /** The case of a union that has this number. */
+    @Nullable
+    Slot caseNumbered(int number) {
+        for (Slot slot : slots) {
+            if (WireFormat.getTagFieldNumber(slot.tag) == number) {
+                return slot;
+            }
+        }
+        return null;
+    }
+
+    Struct struct() {
+        return (Struct) shape;
+    }
+
+    /** Compiles a record, unless some replica of this process has already done so. */
+    void compile() {
+        if (compiled == null) {
+            compiled = CompiledRecord.of(this);
+        }
+    }
+
+    /** The compiled form of a record, if the caller may use it. */
+    @Nullable
+    CompiledRecord compiled(boolean isAllowed) {
+        return isAllowed ? compiled : null;
+    }
+}
