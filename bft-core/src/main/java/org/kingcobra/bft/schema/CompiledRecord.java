@@ -1,11 +1,11 @@
 package org.kingcobra.bft.schema;
 
+import static java.lang.invoke.MethodHandles.collectArguments;
 import static java.lang.invoke.MethodHandles.dropArguments;
 import static java.lang.invoke.MethodHandles.empty;
 import static java.lang.invoke.MethodHandles.filterArguments;
 import static java.lang.invoke.MethodHandles.filterReturnValue;
 import static java.lang.invoke.MethodHandles.foldArguments;
-import static java.lang.invoke.MethodHandles.guardWithTest;
 import static java.lang.invoke.MethodHandles.insertArguments;
 import static java.lang.invoke.MethodType.methodType;
 
@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.io.IOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.schema.Plan.Slot;
 
@@ -33,11 +35,16 @@ final class CompiledRecord {
     /** A method handle has fewer than 255 words of arguments, and a {@code long} takes two. */
     private static final int SPREAD_FIELDS_MAX = 120;
 
+    /** The time to compose a reader grows with the square of its fields. A wider record is read in a loop. */
+    private static final int UNROLLED_FIELDS_MAX = 48;
+
+    private static final MethodType READER = methodType(Object.class, ValueReader.class);
     private static final MethodType WRITER = methodType(void.class, ValueWriter.class, Object.class);
     private static final MethodType GETTER = methodType(Object.class, int.class, Object.class);
     private static final MethodType CREATOR = methodType(Object.class, Object[].class);
 
     private final MethodHandle writer;
+    private final MethodHandle reader;
     private final MethodHandle getter;
     private final MethodHandle creator;
 
@@ -57,6 +64,7 @@ final class CompiledRecord {
             writers.add(writer(lookup, plan.slots[writers.size()], accessor, boxed));
         }
         writer = skippingNull(lookup, inOrder(writers));
+        reader = skippingNull(lookup, reader(lookup, plan));
         getter = getters.isEmpty()
                 ? empty(GETTER)
                 : MethodHandles.tableSwitch(empty(GETTER), getters.toArray(MethodHandle[]::new));
@@ -69,11 +77,12 @@ final class CompiledRecord {
             CompiledRecord compiled = new CompiledRecord(plan);
             for (int i = 0; i < WARM_UP_CALLS; i++) {
                 compiled.write(null, null);
+                compiled.read(null);
                 compiled.get(-1, null);
                 compiled.create(null);
             }
             return compiled;
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException | IOException e) {
             throw new LinkageError("expected the members that every record has", e);
         }
     }
@@ -82,18 +91,73 @@ final class CompiledRecord {
             MethodHandles.Lookup lookup, Slot slot, MethodHandle accessor, MethodHandle boxed)
             throws ReflectiveOperationException {
         Class<?> type = accessor.type().returnType();
-        boolean isInteger = slot.before == null && (type == long.class || type == int.class);
-        MethodHandle value = isInteger ? accessor.asType(methodType(long.class, Object.class)) : boxed;
+        MethodHandle value = boxed;
+        String method = slot.zero() == null ? "requiredField" : "field";
+        if (isInteger(slot, type) || type == boolean.class) {
+            method = "integerField";
+            value = MethodHandles.explicitCastArguments(accessor, methodType(long.class, Object.class));
+        } else if (slot.plan().kind == Plan.Kind.STRING) {
+            method = "textField";
+            value = boxed.asType(methodType(String.class, Object.class));
+        }
         MethodHandle field = lookup.findVirtual(
-                ValueWriter.class,
-                isInteger ? "integerField" : "field",
-                methodType(void.class, Slot.class, value.type().returnType()));
+                ValueWriter.class, method, methodType(void.class, Slot.class, value.type().returnType()));
         MethodHandle writer = filterArguments(insertArguments(field, 1, slot), 1, value);
-        if (slot.since == 1) {
+        if (slot.since() == 1) {
             return writer;
         }
         MethodHandle has = lookup.findVirtual(ValueWriter.class, "has", methodType(boolean.class, Slot.class));
-        return guardWithTest(insertArguments(has, 1, slot), writer, empty(WRITER));
+        return choose(insertArguments(has, 1, slot), writer, empty(WRITER));
+    }
+
+    /** A widened field has the range of its former type in an earlier version. */
+    private static boolean isInteger(Slot slot, Class<?> type) {
+        return slot.before() == null && (type == long.class || type == int.class);
+    }
+
+    private static MethodHandle reader(MethodHandles.Lookup lookup, Plan plan) throws ReflectiveOperationException {
+        int count = plan.slots.length;
+        MethodHandle rest = insertArguments(
+                lookup.findVirtual(ValueReader.class, "rest", methodType(Object.class, Plan.class, Object[].class)), 1, plan);
+        if (count > UNROLLED_FIELDS_MAX) {
+            return collectArguments(rest, 1, insertArguments(MethodHandles.arrayConstructor(Object[].class), 0, count));
+        }
+        RecordComponent[] components = plan.type.getRecordComponents();
+        MethodHandle[] fields = new MethodHandle[count];
+        MethodType ofValues = READER;
+        for (int i = 0; i < count; i++) {
+            fields[i] = next(lookup, plan.slots[i], components[i].getType());
+            ofValues = ofValues.appendParameterTypes(fields[i].type().returnType());
+        }
+        MethodHandle finish = rest.asCollector(Object[].class, count).asType(ofValues);
+        if (!plan.hasLaterFields()) { // Otherwise the reader checks that the constructor leaves them empty.
+            finish = choose(
+                    lookup.findVirtual(ValueReader.class, "isFinished", methodType(boolean.class)),
+                    dropArguments(constructor(lookup, plan), 0, ValueReader.class).asType(ofValues),
+                    finish);
+        }
+        // Filters run from left to right, and each gets the same reader.
+        return MethodHandles.permuteArguments(filterArguments(finish, 1, fields), READER, new int[count + 1]);
+    }
+
+    private static MethodHandle next(MethodHandles.Lookup lookup, Slot slot, Class<?> type)
+            throws ReflectiveOperationException {
+        String method = "next";
+        Class<?> result = Object.class;
+        if (slot.since() == 1 && isInteger(slot, type)) {
+            method = type == long.class ? "nextLong" : "nextInt";
+            result = type;
+        } else if (slot.since() == 1 && slot.before() == null && slot.plan().kind == Plan.Kind.STRING) {
+            method = "nextText";
+        }
+        return insertArguments(lookup.findVirtual(ValueReader.class, method, methodType(result, Slot.class)), 1, slot);
+    }
+
+    /** As {@link MethodHandles#guardWithTest}, which generates classes later, when a branch has run often. */
+    private static MethodHandle choose(MethodHandle test, MethodHandle yes, MethodHandle no) {
+        return foldArguments(
+                MethodHandles.tableSwitch(dropArguments(yes, 0, int.class), dropArguments(no, 0, int.class)),
+                MethodHandles.explicitCastArguments(test, test.type().changeReturnType(int.class)));
     }
 
     /** A balanced tree keeps the stack short for a record with many fields. */
@@ -110,9 +174,16 @@ final class CompiledRecord {
             return lookup.findVirtual(Function.class, "apply", methodType(Object.class, Object.class))
                     .bindTo(plan.struct().constructor());
         }
-        return lookup.unreflectConstructor(Shapes.canonicalConstructor(plan.type))
-                .asFixedArity()
-                .asSpreader(Object[].class, plan.slots.length);
+        return constructor(lookup, plan).asSpreader(Object[].class, plan.slots.length);
+    }
+
+    private static MethodHandle constructor(MethodHandles.Lookup lookup, Plan plan) throws ReflectiveOperationException {
+        MethodHandle constructor = lookup.unreflectConstructor(Shapes.canonicalConstructor(plan.type)).asFixedArity();
+        // A constructor's own IOException must not pass for one of the reader.
+        MethodHandle wrap = filterReturnValue(
+                lookup.findStatic(Shapes.class, "unchecked", methodType(RuntimeException.class, Throwable.class)),
+                MethodHandles.throwException(plan.type, RuntimeException.class));
+        return MethodHandles.catchException(constructor, Throwable.class, wrap);
     }
 
     /** The handle does nothing if its first argument is null, so that it can be warmed up. */
@@ -120,13 +191,24 @@ final class CompiledRecord {
             throws ReflectiveOperationException {
         MethodHandle isNull = lookup.findStatic(Objects.class, "isNull", methodType(boolean.class, Object.class))
                 .asType(methodType(boolean.class, handle.type().parameterType(0)));
-        return guardWithTest(isNull, empty(handle.type()), handle);
+        return choose(isNull, empty(handle.type()), handle);
     }
 
     /** Passes each field that the writer's version has to the writer. */
     void write(@Nullable ValueWriter out, @Nullable Object record) {
         try {
             writer.invokeExact(out, record);
+        } catch (Throwable thrown) {
+            throw Shapes.unchecked(thrown);
+        }
+    }
+
+    /** Reads the fields up to the reader's limit, and creates the record. */
+    Object read(@Nullable ValueReader in) throws IOException {
+        try {
+            return (Object) reader.invokeExact(in);
+        } catch (IOException malformed) {
+            throw malformed;
         } catch (Throwable thrown) {
             throw Shapes.unchecked(thrown);
         }

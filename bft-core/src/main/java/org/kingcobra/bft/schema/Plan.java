@@ -46,28 +46,17 @@ final class Plan {
         GENERATED
     }
 
-    /** A field of a struct, or a case of a union. */
-    static final class Slot {
-        final String name;
-        final int since;
-        final Plan plan;
-
-        /** The tag of one value. That of a list is length-delimited. */
-        final int tag;
-
-        /** See {@link Shape#zeroOf}. */
-        final @Nullable Object zero;
-
-        /** See {@link Field#before}. It is null for a field that has never changed. */
-        final @Nullable NavigableMap<Integer, Slot> before;
-
-        private Slot(String name, int number, int since, Plan plan, @Nullable NavigableMap<Integer, Slot> before) {
-            this.name = name;
-            this.since = since;
-            this.plan = plan;
-            this.tag = number << 3 | (plan.kind == Kind.OPTIONAL ? plan.inner() : plan).wireType;
-            this.zero = Shape.zeroOf(plan.shape);
-            this.before = before;
+    /**
+     * A field of a struct, or a case of a union. It is a record, because the JIT compiler then treats its fields as constants.
+     *
+     * @param tag the tag of one value; that of a list is length-delimited
+     * @param zero see {@link Shape#zeroOf}
+     * @param before see {@link Field#before}; null for a field that has never changed
+     */
+    record Slot(String name, int tag, int since, Plan plan, @Nullable Object zero, @Nullable NavigableMap<Integer, Slot> before) {
+        static Slot of(String name, int number, int since, Plan plan, @Nullable NavigableMap<Integer, Slot> before) {
+            int wireType = (plan.kind == Kind.OPTIONAL ? plan.inner() : plan).wireType;
+            return new Slot(name, number << 3 | wireType, since, plan, Shape.zeroOf(plan.shape), before);
         }
 
         /** See {@link Field#at}. */
@@ -142,7 +131,7 @@ final class Plan {
             for (int i = 0; i < plan.slots.length; i++) {
                 Case each = union.cases().get(i);
                 plan.slots[i] =
-                        new Slot(each.name(), each.number(), each.since(), of(each.shape(), known, records), null);
+                        Slot.of(each.name(), each.number(), each.since(), of(each.shape(), known, records), null);
             }
         } else if (shape instanceof Converted converted) {
             plan.inner = empty(converted.scalar());
@@ -159,7 +148,7 @@ final class Plan {
                 ? null
                 : ImmutableSortedMap.copyOf(
                         Maps.transformValues(field.before(), former -> slot(former, known, records)));
-        return new Slot(field.name(), field.number(), field.since(), of(field.shape(), known, records), before);
+        return Slot.of(field.name(), field.number(), field.since(), of(field.shape(), known, records), before);
     }
 
     private static Plan empty(Shape shape) {
@@ -182,6 +171,19 @@ final class Plan {
     /** The element of a list or an optional, or the scalar of a converted value. */
     Plan inner() {
         return requireNonNull(inner);
+    }
+
+    /** How many fields of a struct a version has. */
+    int fieldsIn(int version) {
+        int known = slots.length;
+        while (known > 0 && slots[known - 1].since > version) {
+            known--;
+        }
+        return known;
+    }
+
+    boolean hasLaterFields() {
+        return fieldsIn(1) < slots.length;
     }
 
     /** Whether a list of these is packed into one field. */

@@ -44,6 +44,9 @@ import org.kingcobra.bft.schema.Shape.Union;
  * Reads one value. A reader of {@linkplain #ofRequest requests} accepts the bytes that {@link ValueWriter} writes for the
  * given fields, written zeros, and sets and maps in any order, but without duplicates.
  * So every parser finds the same fields in them. Other readers do not check the form.
+ *
+ * <p>{@link #rest} reads the fields of a struct in any order. A {@link CompiledRecord} first calls a {@code next} method for each field,
+ * which saves the dispatch while they come in ascending order. It then passes all that remains to {@link #rest}, so no byte is read twice.
  */
 final class ValueReader {
     private static final int VARINT_BITS = 7;
@@ -75,6 +78,9 @@ final class ValueReader {
 
     private @Nullable Slot atField;
     private boolean isConstructing;
+
+    /** Whether a {@code next} method has left a field of the current struct to {@link #rest}. */
+    private boolean isUnfinished;
 
     /**
      * @param version fields, constants and cases of later versions count as unknown
@@ -109,7 +115,7 @@ final class ValueReader {
         }
         return atField == null
                 ? CoreReason.INVALID_FIELD_ORDER.with(atStruct.struct().name())
-                : CoreReason.INVALID_FIELD.with(atField.name, atStruct.struct().name());
+                : CoreReason.INVALID_FIELD.with(atField.name(), atStruct.struct().name());
     }
 
     /** Reads up to the input's limit. A record's constructor may throw any {@link RuntimeException}. */
@@ -121,7 +127,9 @@ final class ValueReader {
         if (plan.kind == Plan.Kind.STRUCT) {
             Plan outerStruct = atStruct;
             Slot outerField = atField;
-            value = construct(plan, fields(plan));
+            boolean outerIsUnfinished = isUnfinished;
+            value = struct(plan);
+            isUnfinished = outerIsUnfinished;
             atStruct = outerStruct;
             atField = outerField;
         } else if (plan.kind == Plan.Kind.UNION) {
@@ -133,18 +141,97 @@ final class ValueReader {
         return value;
     }
 
-    /** Reads the values of all fields of a struct. */
-    private Object[] fields(Plan plan) throws IOException {
-        Slot[] slots = plan.slots;
-        int known = slots.length;
-        while (known > 0 && slots[known - 1].since > version) {
-            known--;
-        }
-        count(known);
+    private Object struct(Plan plan) throws IOException {
+        count(plan.fieldsIn(version));
         atStruct = plan;
         atField = null;
-        Object[] values = new Object[slots.length];
-        int last = -1;
+        isUnfinished = false;
+        CompiledRecord compiled = plan.compiled(isCompiled);
+        if (compiled != null) {
+            return compiled.read(this);
+        } else if (plan.isInstant) {
+            long seconds = nextLong(plan.slots[0]);
+            int nanos = nextInt(plan.slots[1]);
+            return isFinished() ? Instant.ofEpochSecond(seconds, nanos) : rest(plan, new Object[] {seconds, nanos});
+        }
+        return rest(plan, new Object[plan.slots.length]);
+    }
+
+    /** Consumes the tag of a field if its shortest form comes next. */
+    private boolean takes(Slot slot) {
+        int tag = slot.tag();
+        if (tag >>> VARINT_BITS != 0) {
+            return takesLongTag(slot);
+        } else if (position >= limit || input[position] != tag) {
+            return false;
+        }
+        position++;
+        atField = slot;
+        return true;
+    }
+
+    /** A record has at most 255 fields, so a tag has at most two bytes. */
+    private boolean takesLongTag(Slot slot) {
+        if (limit - position < 2
+                || input[position] != (byte) (slot.tag() | 0x80)
+                || input[position + 1] != slot.tag() >>> VARINT_BITS) {
+            return false;
+        }
+        position += 2;
+        atField = slot;
+        return true;
+    }
+
+    long nextLong(Slot slot) throws IOException {
+        return takes(slot) ? varint() : 0;
+    }
+
+    int nextInt(Slot slot) throws IOException {
+        return takes(slot) ? int32() : 0;
+    }
+
+    Object nextText(Slot slot) throws IOException {
+        return takes(slot) ? text() : "";
+    }
+
+    /** Reads a field of any kind if it comes next, and returns its zero otherwise. */
+    @Nullable
+    Object next(Slot declared) throws IOException {
+        Slot slot = declared.at(version);
+        if (slot.since() > version || !takes(slot)) {
+            isUnfinished |= declared.zero() == null;
+            return declared.zero();
+        }
+        return slot.plan().kind == Plan.Kind.LIST ? nextList(slot) : field(slot.plan(), slot.tag(), null);
+    }
+
+    /** Sorting a set or a map counts as work and can fail, so it waits until all fields are read. */
+    private Object nextList(Slot slot) throws IOException {
+        Plan element = slot.plan().inner();
+        ImmutableList.Builder<Object> elements = null;
+        do {
+            elements = elements(element, slot.tag(), elements);
+        } while (!element.isPacked() && takes(slot));
+        boolean isList = ((ListOf) slot.plan().shape).container() == Shape.Container.LIST;
+        isUnfinished |= !isList;
+        return isList ? elements.build() : elements;
+    }
+
+    /** Whether the {@code next} methods have read all of a struct, and its values need no check as a request. */
+    boolean isFinished() {
+        return position == limit && !isUnfinished && !isRequest;
+    }
+
+    /**
+     * Reads the remaining fields of a struct in any order, and creates its value.
+     *
+     * @param values what the {@code next} methods have returned, or nulls
+     */
+    Object rest(Plan plan, Object[] values) throws IOException {
+        Slot[] slots = plan.slots;
+        int known = plan.fieldsIn(version);
+        int last = atField == null ? -1 : WireFormat.getTagFieldNumber(atField.tag()) - 1;
+        atField = null;
         while (position < limit) {
             int tag = tag();
             int index = WireFormat.getTagFieldNumber(tag) - 1;
@@ -152,9 +239,9 @@ final class ValueReader {
                 Slot field = slots[index].at(version);
                 atField = field;
                 if (isRequest) {
-                    checkPlace(field.plan, tag, index - last);
+                    checkPlace(field.plan(), tag, index - last);
                 }
-                values[index] = field(field.plan, tag, values[index]);
+                values[index] = field(field.plan(), tag, values[index]);
                 atField = null;
                 last = index;
             } else {
@@ -163,25 +250,22 @@ final class ValueReader {
         }
         for (int i = 0; i < values.length; i++) {
             Slot slot = slots[i];
-            if (values[i] == null && slot.zero != null) {
-                values[i] = slot.zero;
+            if (values[i] == null && slot.zero() != null) {
+                values[i] = slot.zero();
             } else if (values[i] == null) {
                 atField = slot.at(version);
-                throw new IOException("expected the field " + slot.name + " of "
+                throw new IOException("expected the field " + slot.name() + " of "
                         + plan.struct().name());
-            } else if (slot.plan.kind == Plan.Kind.LIST) {
+            } else if (values[i] instanceof ImmutableList.Builder<?> elements) {
                 atField = slot.at(version);
-                values[i] = collect((ListOf) slot.plan.shape, ((ImmutableList.Builder<?>) values[i]).build());
+                values[i] = collect((ListOf) slot.plan().shape, elements.build());
             }
         }
         atField = null;
-        return values;
+        return construct(plan, values);
     }
 
     private Object construct(Plan plan, Object[] values) throws IOException {
-        if (plan.isInstant && !isRequest) {
-            return Instant.ofEpochSecond((Long) values[0], (Integer) values[1]);
-        }
         Struct struct = plan.struct();
         CompiledRecord compiled = plan.compiled(isCompiled);
         isConstructing = plan.hasRecordType;
@@ -189,7 +273,7 @@ final class ValueReader {
             checkRehashing(struct, values);
         }
         Object value = compiled == null ? struct.constructor().apply(values) : compiled.create(values);
-        if (values.length > 0 && plan.slots[values.length - 1].since > 1) {
+        if (plan.hasLaterFields()) {
             checkStaysEmpty(struct, compiled, values, value);
         }
         if (isRequest) {
@@ -310,9 +394,12 @@ final class ValueReader {
     }
 
     @SuppressWarnings("unchecked") // Only this method makes the earlier value of a list.
-    private Object elements(Plan element, int tag, @Nullable Object earlier) throws IOException {
+    private ImmutableList.Builder<Object> elements(Plan element, int tag, @Nullable Object earlier) throws IOException {
         ImmutableList.Builder<Object> elements =
-                earlier == null ? ImmutableList.builder() : (ImmutableList.Builder<Object>) earlier;
+                earlier instanceof ImmutableList.Builder<?> begun ? (ImmutableList.Builder<Object>) begun : ImmutableList.builder();
+        if (earlier instanceof ImmutableList<?> built) {
+            elements.addAll(built);
+        }
         if (element.isPacked() && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
             int outer = pushLimit();
             while (position < limit) {
@@ -331,8 +418,8 @@ final class ValueReader {
         count(1);
         int tag = position < limit ? tag() : 0;
         Slot chosen = union.caseNumbered(WireFormat.getTagFieldNumber(tag));
-        if (chosen != null && chosen.since <= version) {
-            Object value = tagged(chosen.plan, tag);
+        if (chosen != null && chosen.since() <= version) {
+            Object value = tagged(chosen.plan(), tag);
             if (position == limit) {
                 return value;
             }
