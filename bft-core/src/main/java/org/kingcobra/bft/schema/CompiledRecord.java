@@ -9,6 +9,7 @@ import static java.lang.invoke.MethodHandles.foldArguments;
 import static java.lang.invoke.MethodHandles.insertArguments;
 import static java.lang.invoke.MethodType.methodType;
 
+import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -17,8 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.io.IOException;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.schema.Plan.Slot;
 
@@ -101,7 +100,9 @@ final class CompiledRecord {
             value = boxed.asType(methodType(String.class, Object.class));
         }
         MethodHandle field = lookup.findVirtual(
-                ValueWriter.class, method, methodType(void.class, Slot.class, value.type().returnType()));
+                ValueWriter.class,
+                method,
+                methodType(void.class, Slot.class, value.type().returnType()));
         MethodHandle writer = filterArguments(insertArguments(field, 1, slot), 1, value);
         if (slot.since() == 1) {
             return writer;
@@ -118,7 +119,9 @@ final class CompiledRecord {
     private static MethodHandle reader(MethodHandles.Lookup lookup, Plan plan) throws ReflectiveOperationException {
         int count = plan.slots.length;
         MethodHandle rest = insertArguments(
-                lookup.findVirtual(ValueReader.class, "rest", methodType(Object.class, Plan.class, Object[].class)), 1, plan);
+                lookup.findVirtual(ValueReader.class, "rest", methodType(Object.class, Plan.class, Object[].class)),
+                1,
+                plan);
         if (count > UNROLLED_FIELDS_MAX) {
             return collectArguments(rest, 1, insertArguments(MethodHandles.arrayConstructor(Object[].class), 0, count));
         }
@@ -133,7 +136,8 @@ final class CompiledRecord {
         if (!plan.hasLaterFields()) { // Otherwise the reader checks that the constructor leaves them empty.
             finish = choose(
                     lookup.findVirtual(ValueReader.class, "isFinished", methodType(boolean.class)),
-                    dropArguments(constructor(lookup, plan), 0, ValueReader.class).asType(ofValues),
+                    dropArguments(constructor(lookup, plan), 0, ValueReader.class)
+                            .asType(ofValues),
                     finish);
         }
         // Filters run from left to right, and each gets the same reader.
@@ -149,6 +153,8 @@ final class CompiledRecord {
             result = type;
         } else if (slot.since() == 1 && slot.before() == null && slot.plan().kind == Plan.Kind.STRING) {
             method = "nextText";
+        } else if (slot.zero() == null && slot.before() == null) {
+            method = slot.plan().kind == Plan.Kind.CONVERTED ? "nextConverted" : "nextMessage";
         }
         return insertArguments(lookup.findVirtual(ValueReader.class, method, methodType(result, Slot.class)), 1, slot);
     }
@@ -177,8 +183,10 @@ final class CompiledRecord {
         return constructor(lookup, plan).asSpreader(Object[].class, plan.slots.length);
     }
 
-    private static MethodHandle constructor(MethodHandles.Lookup lookup, Plan plan) throws ReflectiveOperationException {
-        MethodHandle constructor = lookup.unreflectConstructor(Shapes.canonicalConstructor(plan.type)).asFixedArity();
+    private static MethodHandle constructor(MethodHandles.Lookup lookup, Plan plan)
+            throws ReflectiveOperationException {
+        MethodHandle constructor = lookup.unreflectConstructor(Shapes.canonicalConstructor(plan.type))
+                .asFixedArity();
         // A constructor's own IOException must not pass for one of the reader.
         MethodHandle wrap = filterReturnValue(
                 lookup.findStatic(Shapes.class, "unchecked", methodType(RuntimeException.class, Throwable.class)),

@@ -53,7 +53,13 @@ final class Plan {
      * @param zero see {@link Shape#zeroOf}
      * @param before see {@link Field#before}; null for a field that has never changed
      */
-    record Slot(String name, int tag, int since, Plan plan, @Nullable Object zero, @Nullable NavigableMap<Integer, Slot> before) {
+    record Slot(
+            String name,
+            int tag,
+            int since,
+            Plan plan,
+            @Nullable Object zero,
+            @Nullable NavigableMap<Integer, Slot> before) {
         static Slot of(String name, int number, int since, Plan plan, @Nullable NavigableMap<Integer, Slot> before) {
             int wireType = (plan.kind == Kind.OPTIONAL ? plan.inner() : plan).wireType;
             return new Slot(name, number << 3 | wireType, since, plan, Shape.zeroOf(plan.shape), before);
@@ -85,6 +91,12 @@ final class Plan {
     /** Whether a parser of {@code java.time} reads this converted value. */
     final boolean isParsedTime;
 
+    /** The version of a struct's last field. */
+    private final int newestSince;
+
+    /** Whether a field of this struct is a set or a map. */
+    final boolean hasTables;
+
     private @Nullable Plan inner;
 
     /** Threads may race for it, because it is immutable, and any instance will do. */
@@ -100,6 +112,13 @@ final class Plan {
         } else {
             type = shape instanceof Converted converted ? converted.type() : Object.class;
         }
+        List<Field> fields = shape instanceof Struct struct ? struct.fields() : List.of();
+        newestSince = fields.isEmpty() ? 1 : fields.get(fields.size() - 1).since();
+        boolean isAnyTable = false;
+        for (Field field : fields) {
+            isAnyTable |= field.shape() instanceof ListOf list && list.container() != Shape.Container.LIST;
+        }
+        hasTables = isAnyTable;
         hasRecordType = type.isRecord();
         isInstant = shape instanceof Struct struct && !struct.isBox() && type == Instant.class;
         isParsedTime =
@@ -176,14 +195,14 @@ final class Plan {
     /** How many fields of a struct a version has. */
     int fieldsIn(int version) {
         int known = slots.length;
-        while (known > 0 && slots[known - 1].since > version) {
+        while (newestSince > version && known > 0 && slots[known - 1].since > version) {
             known--;
         }
         return known;
     }
 
     boolean hasLaterFields() {
-        return fieldsIn(1) < slots.length;
+        return newestSince > 1;
     }
 
     /** Whether a list of these is packed into one field. */

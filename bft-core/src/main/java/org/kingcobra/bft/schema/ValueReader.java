@@ -50,6 +50,7 @@ import org.kingcobra.bft.schema.Shape.Union;
  */
 final class ValueReader {
     private static final int VARINT_BITS = 7;
+    private static final int NANOS_PER_SECOND = 1_000_000_000;
     private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
     /** The largest set or map of a request that a constructor may pass to {@code Set.copyOf} or {@code Map.copyOf}. */
@@ -115,7 +116,8 @@ final class ValueReader {
         }
         return atField == null
                 ? CoreReason.INVALID_FIELD_ORDER.with(atStruct.struct().name())
-                : CoreReason.INVALID_FIELD.with(atField.name(), atStruct.struct().name());
+                : CoreReason.INVALID_FIELD.with(
+                        atField.name(), atStruct.struct().name());
     }
 
     /** Reads up to the input's limit. A record's constructor may throw any {@link RuntimeException}. */
@@ -152,7 +154,9 @@ final class ValueReader {
         } else if (plan.isInstant) {
             long seconds = nextLong(plan.slots[0]);
             int nanos = nextInt(plan.slots[1]);
-            return isFinished() ? Instant.ofEpochSecond(seconds, nanos) : rest(plan, new Object[] {seconds, nanos});
+            boolean isCanonical = position == limit && nanos >= 0 && nanos < NANOS_PER_SECOND;
+            atField = isCanonical ? null : atField;
+            return isCanonical ? Instant.ofEpochSecond(seconds, nanos) : rest(plan, new Object[] {seconds, nanos});
         }
         return rest(plan, new Object[plan.slots.length]);
     }
@@ -194,15 +198,34 @@ final class ValueReader {
         return takes(slot) ? text() : "";
     }
 
+    @Nullable
+    Object nextMessage(Slot slot) throws IOException {
+        return takes(slot) ? nested(slot.plan()) : missing();
+    }
+
+    @Nullable
+    Object nextConverted(Slot slot) throws IOException {
+        return takes(slot) ? converted(slot.plan()) : missing();
+    }
+
+    /** A field without a zero may still follow out of order. */
+    private @Nullable Object missing() {
+        isUnfinished = true;
+        return null;
+    }
+
     /** Reads a field of any kind if it comes next, and returns its zero otherwise. */
     @Nullable
     Object next(Slot declared) throws IOException {
         Slot slot = declared.at(version);
         if (slot.since() > version || !takes(slot)) {
-            isUnfinished |= declared.zero() == null;
-            return declared.zero();
+            return declared.zero() == null ? missing() : declared.zero();
         }
-        return slot.plan().kind == Plan.Kind.LIST ? nextList(slot) : field(slot.plan(), slot.tag(), null);
+        Plan plan = slot.plan();
+        if (plan.kind == Plan.Kind.OPTIONAL) {
+            return Optional.of(value(plan.inner()));
+        }
+        return plan.kind == Plan.Kind.LIST ? nextList(slot) : value(plan);
     }
 
     /** Sorting a set or a map counts as work and can fail, so it waits until all fields are read. */
@@ -269,7 +292,7 @@ final class ValueReader {
         Struct struct = plan.struct();
         CompiledRecord compiled = plan.compiled(isCompiled);
         isConstructing = plan.hasRecordType;
-        if (isRequest && isConstructing) {
+        if (isRequest && isConstructing && plan.hasTables) {
             checkRehashing(struct, values);
         }
         Object value = compiled == null ? struct.constructor().apply(values) : compiled.create(values);
@@ -395,8 +418,9 @@ final class ValueReader {
 
     @SuppressWarnings("unchecked") // Only this method makes the earlier value of a list.
     private ImmutableList.Builder<Object> elements(Plan element, int tag, @Nullable Object earlier) throws IOException {
-        ImmutableList.Builder<Object> elements =
-                earlier instanceof ImmutableList.Builder<?> begun ? (ImmutableList.Builder<Object>) begun : ImmutableList.builder();
+        ImmutableList.Builder<Object> elements = earlier instanceof ImmutableList.Builder<?> begun
+                ? (ImmutableList.Builder<Object>) begun
+                : ImmutableList.builder();
         if (earlier instanceof ImmutableList<?> built) {
             elements.addAll(built);
         }
@@ -521,18 +545,20 @@ final class ValueReader {
             case BYTES -> bytes(length());
             case CONVERTED -> converted(plan);
             case ENUM -> constant((Enumeration) plan.shape);
-            default -> {
-                int outer = pushLimit();
-                Object value = message(plan);
-                limit = outer;
-                yield value;
-            }
+            default -> nested(plan);
         };
+    }
+
+    private Object nested(Plan message) throws IOException {
+        int outer = pushLimit();
+        Object value = message(message);
+        limit = outer;
+        return value;
     }
 
     private Object converted(Plan plan) throws IOException {
         Converted converted = (Converted) plan.shape;
-        Object scalar = value(plan.inner());
+        Object scalar = converted.scalar() == Scalar.BYTES ? bytes(length()) : value(plan.inner());
         Object value = converted.fromScalar().apply(scalar);
         if (plan.isParsedTime) {
             count(PARSED_TIME_VALUES);
@@ -620,15 +646,19 @@ final class ValueReader {
 
     private long longVarint(byte first) throws IOException {
         long value = first & 0x7FL;
-        for (int shift = VARINT_BITS; ; shift += VARINT_BITS) {
-            byte next = nextByte();
-            require(shift < Long.SIZE - 1 || (isRequest ? next == 1 : next >= 0), "expected a number of 64 bits");
+        int at = position;
+        for (int shift = VARINT_BITS; at < limit; shift += VARINT_BITS) {
+            byte next = input[at++];
             value |= (next & 0x7FL) << shift;
             if (next >= 0) {
-                require(next > 0 || !isRequest, "expected the shortest varint");
+                require(!isRequest || shift < Long.SIZE - 1 || next == 1, "expected a number of 64 bits");
+                require(!isRequest || next > 0, "expected the shortest varint");
+                position = at;
                 return value;
             }
+            require(shift < Long.SIZE - 1, "expected a number of 64 bits");
         }
+        throw new IOException("expected more bytes in the message");
     }
 
     private byte nextByte() throws IOException {

@@ -196,6 +196,7 @@ public enum FuzzTarget {
 
     private static Optional<?> record(ByteString bytes, int version) {
         RecordCodec<RecordCodecTest.Bulk> codec = RecordCodec.of(RecordCodecTest.Bulk.class);
+        new BothPaths<>(codec).readAlike(bytes, version);
         Optional<RecordCodecTest.Bulk> value = RecordCodecProperties.accepted(codec, bytes, version);
         assertEquals(bytes, value.map(codec::encode).orElse(bytes));
         return value;

@@ -220,6 +220,23 @@ class RecordCodecProperties {
         }
     }
 
+    @Property
+    @Tag("heavy")
+    void compilingChangesNoBytesValuesErrorsOrWork(@ForAll("types") GeneratedType type, @ForAll Random random) {
+        BothPaths<Object> paths = new BothPaths<>(type.codec());
+        for (int version = 1; version <= 2; version++) {
+            Object value = type.value(random);
+            ByteString valid =
+                    version == 1 ? type.olderBytes(random) : type.codec().encode(value);
+            paths.writeAlike(value, version);
+            paths.readAlike(valid, version);
+            paths.readAlike(valid.concat(type.codec().encode(value)), version); // Fields repeat, and lists continue.
+            for (int i = 0; i < 10; i++) {
+                paths.readAlike(damaged(valid, random), version);
+            }
+        }
+    }
+
     record Wrapped(Type type) {}
 
     /** Field 1 of a {@code Type} is a string, and field 5 is a message. */

@@ -79,6 +79,9 @@ final class SimReplica {
     /** One install in this many is slow. It takes up to as many leader timeouts, as that of a large state does. */
     private static final int SLOW_INSTALLS = 3;
 
+    /** Each start of a replica compiles a codec after 1 to 2,048 uses, so that the replicas switch at different moments. */
+    private static final int COMPILE_USES_BITS = 12;
+
     /** The destination of its messages to replicas: the network, or the router of a twin. */
     @FunctionalInterface
     interface Outbox {
@@ -107,6 +110,7 @@ final class SimReplica {
     private long runs;
     private final SimLoop loop;
     private final RandomStream installs;
+    private final RandomStream compilations;
     private CostModel costs;
     private SimBudgets budgets;
     private CatchUpCheck catchUp = new CatchUpCheck(0, 0);
@@ -132,6 +136,7 @@ final class SimReplica {
         this.costs = new CostModel(loop::charge);
         this.budgets = new SimBudgets(group, replicaId, this::offer);
         this.installs = group.random("installs " + replicaId);
+        this.compilations = group.random("compilations " + replicaId);
         this.clockReporter = new ClockReporter(group, replicaId);
         this.replies = new SimReplyRouter(group, replicaId, clockReporter);
         this.validation = new BatchValidation(group.identities().envelopes(), () -> node().executor());
@@ -165,9 +170,15 @@ final class SimReplica {
                 replica,
                 group.settings(),
                 transfer(),
-                () -> group.newExecutor(mounts),
+                () -> newExecutor(mounts),
                 executor -> new ObservedValidation(
                         new BatchValidation(group.identities().envelopes(), executor)));
+    }
+
+    private BatchExecutor newExecutor(List<Mount> mounts) {
+        BatchExecutor executor = group.newExecutor(mounts);
+        executor.compileCodecsAfter(1 << compilations.below(COMPILE_USES_BITS));
+        return executor;
     }
 
     ReplicaNode node() {
