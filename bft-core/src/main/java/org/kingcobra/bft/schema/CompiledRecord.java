@@ -25,6 +25,9 @@ import org.kingcobra.bft.schema.Plan.Slot;
  * Calls the accessors and the constructor of one record through method handles, which the JIT compiler turns into straight code.
  * It knows no rule of the format. It makes the calls that {@link ValueReader} and {@link ValueWriter} would make by reflection, in the
  * same order, and with the same exceptions.
+ *
+ * <p>{@code tableSwitch} and {@code catchException} get only erased types. Java 17 keeps their last type in a static cache, which would
+ * keep a class loader alive.
  */
 @SuppressWarnings("IllegalCatch") // A method handle declares Throwable.
 final class CompiledRecord {
@@ -161,8 +164,11 @@ final class CompiledRecord {
 
     /** As {@link MethodHandles#guardWithTest}, which generates classes later, when a branch has run often. */
     private static MethodHandle choose(MethodHandle test, MethodHandle yes, MethodHandle no) {
+        MethodType erased = yes.type().erase();
+        MethodHandle branches = MethodHandles.tableSwitch(
+                dropArguments(yes.asType(erased), 0, int.class), dropArguments(no.asType(erased), 0, int.class));
         return foldArguments(
-                MethodHandles.tableSwitch(dropArguments(yes, 0, int.class), dropArguments(no, 0, int.class)),
+                branches.asType(yes.type().insertParameterTypes(0, int.class)),
                 MethodHandles.explicitCastArguments(test, test.type().changeReturnType(int.class)));
     }
 
@@ -190,8 +196,9 @@ final class CompiledRecord {
         // A constructor's own IOException must not pass for one of the reader.
         MethodHandle wrap = filterReturnValue(
                 lookup.findStatic(Shapes.class, "unchecked", methodType(RuntimeException.class, Throwable.class)),
-                MethodHandles.throwException(plan.type, RuntimeException.class));
-        return MethodHandles.catchException(constructor, Throwable.class, wrap);
+                MethodHandles.throwException(Object.class, RuntimeException.class));
+        return MethodHandles.catchException(
+                constructor.asType(constructor.type().erase()), Throwable.class, wrap);
     }
 
     /** The handle does nothing if its first argument is null, so that it can be warmed up. */

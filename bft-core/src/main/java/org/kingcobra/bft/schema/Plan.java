@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.Period;
 import java.time.temporal.TemporalAccessor;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -127,17 +127,18 @@ final class Plan {
 
     /** Returns the plan of a shape, and adds the plans of all records within it to a list. */
     static Plan of(Shape shape, List<Plan> records) {
-        return of(shape, new IdentityHashMap<>(), records);
+        return of(shape, new LinkedHashMap<>(), records);
     }
 
-    private static Plan of(Shape shape, IdentityHashMap<Shape, Plan> known, List<Plan> records) {
-        Plan plan = known.get(shape);
+    private static Plan of(Shape shape, Map<Shape, Plan> known, List<Plan> records) {
+        boolean mayRecur = shape instanceof Struct || shape instanceof Union;
+        Plan plan = mayRecur ? known.get(shape) : null;
         if (plan != null) {
             return plan;
         }
         plan = empty(shape);
-        if (plan.kind == Kind.STRUCT || plan.kind == Kind.UNION) {
-            known.put(shape, plan); // Only these can contain themselves.
+        if (mayRecur) {
+            known.put(shape, plan);
         }
         if (plan.hasRecordType && shape instanceof Struct struct && !struct.isBox()) {
             records.add(plan);
@@ -162,7 +163,7 @@ final class Plan {
         return plan;
     }
 
-    private static Slot slot(Field field, IdentityHashMap<Shape, Plan> known, List<Plan> records) {
+    private static Slot slot(Field field, Map<Shape, Plan> known, List<Plan> records) {
         NavigableMap<Integer, Slot> before = field.before().isEmpty()
                 ? null
                 : ImmutableSortedMap.copyOf(

@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.internal.util.CodecCompiler;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The cases of compiled codecs that generated types do not have. */
@@ -99,7 +98,7 @@ class CompiledCodecTest {
 
     @Test
     void recordsOfAnyWidthCompileAndLeaveTheirClassLoaderFree(@TempDir Path folder)
-            throws IOException, ClassNotFoundException, MalformedStateException {
+            throws IOException, ClassNotFoundException {
         WeakReference<ClassLoader> loader = usedOnce(folder);
         for (int i = 0; i < 10 && loader.get() != null; i++) {
             System.gc();
@@ -109,8 +108,7 @@ class CompiledCodecTest {
     }
 
     @SuppressWarnings("unchecked") // Each codec gets only the values that it has decoded.
-    private static WeakReference<ClassLoader> usedOnce(Path folder)
-            throws IOException, ClassNotFoundException, MalformedStateException {
+    private static WeakReference<ClassLoader> usedOnce(Path folder) throws IOException, ClassNotFoundException {
         List<Integer> widths = List.of(0, 20, 120, 254);
         String records = widths.stream()
                 .map(width -> IntStream.range(0, width)
@@ -126,9 +124,12 @@ class CompiledCodecTest {
             for (int width : widths) {
                 RecordCodec<Object> codec = RecordCodec.of((Class<Object>) loader.loadClass("wide.Wide$Of" + width));
                 ByteString bytes = ByteString.fromHex(width == 0 ? "" : "0805a00107");
-                BothPaths<Object> paths = new BothPaths<>(codec);
-                paths.readAlike(bytes, 1);
-                paths.writeAlike(codec.decode(bytes), 1);
+                // Only bytes are compared, because Java 17 itself keeps the last record class whose equals method it
+                // has linked.
+                CodecCompiler compiler = new CodecCompiler(1);
+                for (int batch = 0; batch < 2; batch++) {
+                    assertEquals(bytes, compiler.run(() -> codec.encode(codec.readBack(bytes))));
+                }
             }
             return new WeakReference<>(loader);
         }
