@@ -17,6 +17,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.math.RoundingMode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -87,9 +88,12 @@ final class ValueReader {
      * @param version fields, constants and cases of later versions count as unknown
      * @param valuesMax bounds the memory: fields and elements in all, whether they are written or left out
      */
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps a whole array.
     ValueReader(ByteString bytes, int version, boolean skipsUnknown, long valuesMax) {
-        this.input = bytes.toByteArray();
-        this.limit = input.length;
+        ByteBuffer buffer = BackingArray.of(bytes);
+        this.input = buffer.array();
+        this.position = buffer.position();
+        this.limit = buffer.limit();
         this.version = version;
         this.skipsUnknown = skipsUnknown;
         this.valuesLeft = valuesMax;
