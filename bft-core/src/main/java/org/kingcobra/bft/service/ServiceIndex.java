@@ -244,13 +244,13 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         Optional<SortKey> before = indexKeyOf(old).map(IndexKey::stored);
         Optional<IndexKey> wanted = indexKeyOf(next);
         Optional<SortKey> after = wanted.map(IndexKey::stored);
-        Optional<SortKey> removed = before.map(indexKey -> indexKey.followedBy(key));
+        boolean moves = !after.equals(before);
+        Optional<SortKey> removed = before.filter(indexKey -> moves).map(indexKey -> indexKey.followedBy(key));
         checkState(
                 removed.map(posting -> postings.get(posting) != null).orElse(true),
                 "the function of the index %s returns a different key for a stored value than before:"
                         + " compute the key from the value alone",
                 name);
-        boolean moves = !after.equals(before);
         if (!isRewrite && (moves || isFilling())) {
             wanted.filter(IndexKey::isExclusive).ifPresent(indexKey -> requireUnique(indexKey, old));
         }
