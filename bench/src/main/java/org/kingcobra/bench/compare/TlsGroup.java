@@ -35,12 +35,8 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
         int n = spec.replicas();
         List<Integer> ports = LoopbackPorts.free(2 * n);
         this.mounts = mounts;
-        this.config = GroupConfig.create(
-                folder,
-                ports.subList(0, n).stream().map(TlsGroup::address).toList(),
-                List.of(),
-                GroupConfig.Rules.defaults(),
-                ClientPolicy.OPEN); // It listens on loopback, and the load comes from new keys.
+        this.config = openGroup(
+                folder, ports.subList(0, n).stream().map(TlsGroup::address).toList());
         this.options = ReplicaOptions.DEFAULT.withDurability(spec.isSynced() ? Durability.DURABLE : Durability.ASYNC);
         this.relay = spec.linkMillis() == 0 ? Optional.empty() : Optional.of(new DelayRelay(spec.linkMillis()));
         this.listening = relay.isPresent() ? ports.subList(n, 2 * n) : ports.subList(0, n);
@@ -55,6 +51,16 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
 
     public GroupConfig config() {
         return config;
+    }
+
+    /** It listens on loopback, and the load comes from new keys. */
+    private static GroupConfig openGroup(Path folder, List<Address> replicas) {
+        try {
+            return GroupConfig.create(folder, replicas, List.of(), GroupConfig.Rules.defaults(), ClientPolicy.OPEN);
+        } catch (NoSuchMethodError
+                | NoClassDefFoundError olderBuild) { // Under --against, a build may have only open groups.
+            return GroupConfig.create(folder, replicas);
+        }
     }
 
     private static Address address(int port) {
