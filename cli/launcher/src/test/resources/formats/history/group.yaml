@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 6bc5b5d66c89fd0b810184d77bc67e6d939657651492c21f86c65e65ba97821b
+group: 48cd2f7fd0062690570a94ecb0a3e035af4562695f2a54132acc63a87d1dcf37
 replicas:
-  0: localhost:15501
+  0: localhost:26001
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: b8825d485218c1a28f8b9f3f03eaeba17a43aae3ce2306d36880d104de203e9d
-  authority: 09bd47a980c75a3a92c5bf5efefd38aaac855512715b46f9e42139ce19849c19
+  nonce: 061bde798f29b210d7e794b90eb2fe8e7a43aae3ce2306d36880d104de203e9d
+  authority: 04cf7954326a2d8df3c0eb4610e950b319c1e1daf95086afdd77fa49c3c1d6f7
   keys:
-    0: 88a0eb1965a467868280b1666747c1d11a32f8838e2b540aba0576e930b17c41
+    0: ab7d147b375610e412470f0017f29bc89647146d12f61ef88d857fc0be704b7c
   parties: acme
   operators: acme
 rules:
