@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -231,6 +232,31 @@ class LeaderTermTest {
                 sent.contains("WRITE 0.3") && sent.stream().noneMatch(words -> words.startsWith("STOP")),
                 sent::toString);
         assertEquals(0, follower.replica.leader());
+    }
+
+    /** Replica 0 has sent STOP for the carried regency, and replica 2 is silent. So no lower regency can start. */
+    @Test
+    void aReplicaReturnsToAForgottenRegencyForWhichAPeerWaits() {
+        TestReplica follower = replica(3);
+        start(follower, 0, 1_000);
+        changeTo(follower, REJOINED);
+        follower.waitUntil(1_200);
+        follower.receive(0, stopAfterRejoin(0, 1_000));
+        assertEquals(
+                List.of(false, false, true, true, true, true, false, false, true),
+                LongStream.rangeClosed(1, 9)
+                        .mapToObj(regency -> wants(1_000, follower.receive(1, stopAfterRejoin(1, regency))))
+                        .toList(),
+                "f+1 leaders in a row get their turn in between");
+        assertTrue(sent(follower.receive(1, new Message.Suspect(1, 999))).contains("STOP 1000.0"));
+    }
+
+    private static Message stopAfterRejoin(int from, long regency) {
+        return new Message.Stop(vote(from, SignedKind.STOP, new Slot(1, regency, 0), Digest.ZERO));
+    }
+
+    private static boolean wants(long regency, List<Effect> effects) {
+        return effects.contains(new Effect.Broadcast(new Message.Suspect(1, regency - 1)));
     }
 
     @Test

@@ -302,6 +302,7 @@ final class FailureDetector {
     private void suspect() {
         long own = Math.max(state.regencies.installed() + 1, state.regencies.carried());
         long wanted = Math.max(own, wantedByOthers(state.membership.size().oneCorrect()));
+        state.regencies.want(wanted);
         if (state.nowMicros >= repeatMicros) {
             repeatMicros = state.nowMicros + state.settings.statusMicros();
             state.broadcast(new Message.Suspect(state.membership.id(), wanted - 1));

@@ -29,6 +29,11 @@ final class Regencies {
     private long executedByOthers;
     private long installed;
     private long carried;
+    private long highestWanted;
+
+    /** The regencies directly before the installed one that have not started. */
+    private long failedInARow;
+
     private long lastChosen;
     private Optional<Vote> ownStop;
     private boolean synced;
@@ -58,7 +63,7 @@ final class Regencies {
         return continued;
     }
 
-    /** The regency that this replica has carried over from the last membership; 0 for none. */
+    /** The regency that this replica has carried over from the last membership, or has resumed; 0 for none. */
     long carried() {
         return carried;
     }
@@ -66,6 +71,23 @@ final class Regencies {
     /** Drops the carried regency, because the others have not followed within a leader timeout. */
     void forgetCarried() {
         carried = 0;
+    }
+
+    /** Notes a regency that this replica wants. A peer may send STOP for it on that account. */
+    void want(long regency) {
+        highestWanted = Math.max(highestWanted, regency);
+    }
+
+    /**
+     * On f+1 regencies in a row that have not started: carry the highest wanted one again, because a correct peer may wait there.
+     * Faulty replicas can meanwhile choose any leader below it, so f+1 regencies of each cycle go without. The cycle is long enough
+     * that f+1 replicas carry at the same time.
+     */
+    private void resumeWanted() {
+        long turns = membership.size().oneCorrect();
+        if (failedInARow >= turns) {
+            carried = failedInARow % (turns * (turns + 1)) >= turns ? highestWanted : 0;
+        }
     }
 
     /** Whether this replica passes over regency 0 of a new membership, because the turn belongs to a later regency. */
@@ -171,6 +193,8 @@ final class Regencies {
     void install(long regency) {
         check(regency > installed, "installing %s, installed %s", regency, installed);
         installed = regency;
+        failedInARow = synced ? 0 : failedInARow + 1;
+        resumeWanted();
         synced = false;
         leads = false;
         sync = Optional.empty();
