@@ -314,6 +314,30 @@ class EventFollowerTest {
                 .isCaughtUp());
     }
 
+    /** A client that names only the type without a guard. */
+    private interface Rival {
+        sealed interface Change {}
+
+        record Erased(String text) implements Change {}
+    }
+
+    /** Otherwise the end of a page would tell a rival how many events that subject has, and which. */
+    @Test
+    void theEventsOfAHiddenSubjectDoNotEndAPageOfItsInterface() throws InterruptedException {
+        group = ServiceHarness.with(Services.mount(Diary.NAME, service -> {
+            service.event(Written.class, (subject, reader) -> false);
+            service.event(Erased.class);
+            service.command(Write.class, (write, call) -> {
+                call.publish(write.text(), new Written(0, ""));
+                return 0L;
+            });
+            return service;
+        }));
+        writeMany(2_500, "bob");
+        assertTrue(page(EventFollower.of(client(), Diary.NAME, "bob", Rival.Change.class))
+                .isCaughtUp());
+    }
+
     @Test
     void aReadOfHiddenEventsEndsAfterBoundedWorkAndRunsTheGuardOnceForEachTopic() throws InterruptedException {
         List<String> checked = new ArrayList<>();
