@@ -53,6 +53,7 @@ final class ValueReader {
     private static final int VARINT_BITS = 7;
     private static final int NANOS_PER_SECOND = 1_000_000_000;
     private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+    private static final int LONG_TEXT_BYTES = 4 << 10;
 
     /** The largest set or map of a request that a constructor may pass to {@code Set.copyOf} or {@code Map.copyOf}. */
     private static final int REHASHED_MAX = 256;
@@ -601,12 +602,17 @@ final class ValueReader {
         return length;
     }
 
-    /** The JDK decodes malformed bytes as the replacement character, so only a text with one needs a check. */
+    /**
+     * The JDK decodes malformed bytes as the replacement character, so only a text with one needs a check. That decoding is slow,
+     * so a long text of a request is checked first.
+     */
     private String text() throws IOException {
         int length = length();
+        boolean isCheckedFirst = isRequest && length > LONG_TEXT_BYTES;
+        require(!isCheckedFirst || Utf8.isWellFormed(input, position, length), "expected UTF-8");
         String text = new String(input, position, length, StandardCharsets.UTF_8);
         require(
-                text.indexOf(REPLACEMENT_CHARACTER) < 0 || Utf8.isWellFormed(input, position, length),
+                isCheckedFirst || text.indexOf(REPLACEMENT_CHARACTER) < 0 || Utf8.isWellFormed(input, position, length),
                 "expected UTF-8");
         position += length;
         return text;

@@ -1,6 +1,7 @@
 package org.kingcobra.formats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -259,6 +260,19 @@ class RecordCodecProperties {
         } catch (MalformedStateException e) {
             return String.valueOf(e.getMessage());
         }
+    }
+
+    private record Note(String text) {}
+
+    @Example
+    void aLongMalformedTextIsRefusedBeforeItIsDecoded() {
+        RecordCodec<Note> codec = RecordCodec.of(Note.class);
+        byte[] bytes = codec.encode(new Note("a".repeat(900_000))).toByteArray();
+        bytes[bytes.length - 1] = (byte) 0xFF;
+        ByteString request = ByteString.copyFrom(bytes);
+        assertFalse(failure(codec, request).isEmpty());
+        long allocated = allocatedBytes(() -> failure(codec, request).isEmpty());
+        assertTrue(allocated < 100_000, allocated + " bytes");
     }
 
     /** Empty for a refusal. Any other exception fails the test. */
