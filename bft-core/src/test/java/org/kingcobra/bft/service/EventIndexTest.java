@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -90,6 +91,18 @@ class EventIndexTest {
         Set<String> topics = IntStream.range(0, 256).mapToObj(i -> "Paid/" + i).collect(Collectors.toSet());
         long passed = index.search(expired, newest).run(0, topics, number -> true);
         assertTrue(passed > 0 && passed < newest, "ended at " + passed);
+    }
+
+    /** Otherwise a rival with many subjects could push the command that merges them over the work limit. */
+    @Test
+    void anEventCostsTheSameWhateverOthersHavePublished() {
+        Set<Long> costs = new TreeSet<>();
+        for (int i = 0; i < 2_000; i++) {
+            long before = journal.work().stepsLeft();
+            add(1, 1_500, number -> "Paid/" + number);
+            costs.add(before - journal.work().stepsLeft());
+        }
+        assertEquals(1, costs.size(), costs::toString);
     }
 
     @Test

@@ -68,6 +68,17 @@ public final class WorkMeter {
         stepsLeft -= steps;
     }
 
+    /** Runs bounded upkeep whose amount depends on earlier commands, and counts its average cost instead. */
+    public void countAs(long steps, Runnable upkeep) {
+        long left = stepsLeft;
+        stepsLeft = Long.MAX_VALUE;
+        try {
+            upkeep.run();
+        } finally {
+            stepsLeft = left - steps;
+        }
+    }
+
     /** For the executor: begins a command that may cost this many steps. */
     public void start(long steps) {
         starts++;
