@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
+import com.google.common.base.Preconditions;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
@@ -312,6 +313,28 @@ class EventFollowerTest {
         assertTrue(quiet.isCaughtUp());
         assertTrue(page(EventFollower.ofAllSubjects(client(), Diary.NAME, Erased.class))
                 .isCaughtUp());
+    }
+
+    private record Named(List<String> names) {
+        Named {
+            Preconditions.checkArgument(!names.isEmpty());
+        }
+    }
+
+    /** It would stop each follower until it expires. */
+    @Test
+    void anEventThatDoesNotDecodeFailsItsCommandAlthoughNoServiceListens() {
+        group = ServiceHarness.with(Services.mount(Diary.NAME, service -> {
+            service.event(Named.class);
+            service.command(Write.class, (write, call) -> {
+                Named event = new Named(new ArrayList<>(List.of(write.text())));
+                event.names().clear();
+                call.publish(event);
+                return 0L;
+            });
+            return service;
+        }));
+        assertThrows(IllegalArgumentException.class, () -> client().call(new Write("a")));
     }
 
     /** A client that names only the type without a guard. */
