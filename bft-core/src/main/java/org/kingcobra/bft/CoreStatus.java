@@ -142,7 +142,12 @@ public enum CoreStatus implements Status {
      * The request concerns a time that the group's agreed time has not reached, so its answer could still change. Ask again later.
      * The result contains that time in ISO 8601 format.
      */
-    TIME_NOT_REACHED(51);
+    TIME_NOT_REACHED(51),
+    /**
+     * The handler was not run, because it has hung or exhausted the heap for this client before, perhaps in this very request.
+     * The result names the handler. The service's next version lifts this circuit breaker, and so can the group's authority.
+     */
+    CIRCUIT_BREAKER_OPEN(52);
 
     private final int code;
 

@@ -52,6 +52,8 @@ public enum InvariantId {
             "a lagging replica replays the log, and fetches a state only if its peers do not supply its next batch"),
     EVENTS_IN_ORDER("a listener hears each event of its topic once and in order, from its start on"),
     PEER_BUDGETS("a replica pauses a peer that floods it, and never a correct one"),
+    BREAKERS_ARE_AGREED(
+            "correct replicas open the same circuit breakers in each batch, and none runs an endless handler without a limit"),
     NO_GAIN_BY_DELAY("an honest participant that acts within its running time gets what the rules promise");
 
     private final String statement;

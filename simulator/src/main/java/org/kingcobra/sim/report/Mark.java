@@ -134,6 +134,12 @@ public enum Mark {
     EVENT_DELIVERED,
     /** A running replica detected a corrupt page on disk, and restarted from its write-ahead log. */
     PAGE_DAMAGED,
+    /** A replica gave up a handler that had exceeded its limit, and restarted. */
+    HANDLER_GIVEN_UP,
+    /** The group opened a circuit breaker. */
+    BREAKER_OPENED,
+    /** The authority ruled on a batch, because the votes for a circuit breaker were incomplete. */
+    BREAKER_RULED,
     /** A replica's disk suffered write failures. */
     DISK_FAILED,
     /** A replica's disk was slow to sync. */

@@ -39,6 +39,11 @@ public interface Workload {
         return false;
     }
 
+    /** Whether some runs of its handlers hang, so that the group needs circuit breakers. Its model must expect those. */
+    default boolean hasRunawayHandlers() {
+        return false;
+    }
+
     /** Whether the clients sign documents that the services verify. They then have real keys. */
     default boolean signsDocuments() {
         return false;

@@ -27,6 +27,9 @@ final class BatchFingerprints implements ReplicatedCollection {
     static final String COLLECTION = "batch-fingerprints";
     static final int BATCHES_KEPT = Limits.JUDGED_BATCHES;
 
+    /** Stands for the fingerprint of a batch whose replies are not judged. */
+    private static final long EXCUSED = 0;
+
     private final int pageElements;
 
     /** Element 0 is the sequence of the first batch that was added. The ring follows it, and grows until it is full. */
@@ -41,14 +44,21 @@ final class BatchFingerprints implements ReplicatedCollection {
         pageElements = pageBytes / Long.BYTES;
     }
 
-    /** To be called after each batch. */
-    void add(BatchOutcome batch) {
+    /**
+     * To be called after each batch.
+     *
+     * @param isExcused whether a correct replica may have signed other results
+     */
+    void add(BatchOutcome batch, boolean isExcused) {
         if (size == 0) {
             set(0, batch.sequence());
         }
         set(
                 index(batch.sequence()),
-                fingerprint(batch.chainHead().bytes(), batch.tree().root().bytes()));
+                isExcused
+                        ? EXCUSED
+                        : fingerprint(
+                                batch.chainHead().bytes(), batch.tree().root().bytes()));
     }
 
     private void set(int index, long value) {
@@ -64,6 +74,11 @@ final class BatchFingerprints implements ReplicatedCollection {
     /** @param executed the last batch that was added */
     boolean holds(long sequence, long executed) {
         return size > 0 && sequence >= ring[0] && sequence <= executed && executed - sequence < BATCHES_KEPT;
+    }
+
+    /** Whether the replies to a batch that the ring {@link #holds} are not judged. */
+    boolean excuses(long sequence) {
+        return ring[index(sequence)] == EXCUSED;
     }
 
     /** Whether a batch that the ring {@link #holds} had other results. */

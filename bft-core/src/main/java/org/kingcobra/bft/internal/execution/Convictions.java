@@ -151,6 +151,8 @@ final class Convictions {
             offence = Kind.CONTRADICTS_ITS_BATCH;
         } else if (!batches.holds(batch.getSequence(), executed)) {
             return Decoded.invalid(CoreReason.REPLY_TOO_OLD.with(BatchFingerprints.BATCHES_KEPT));
+        } else if (batches.excuses(batch.getSequence())) {
+            return Decoded.invalid(CoreReason.REPLY_AFTER_BREAKER.with(batch.getSequence()));
         } else if (!batches.contradicts(batch.getSequence(), batch.getChainHead(), batch.getRoot())) {
             return Decoded.invalid(CoreReason.REPLY_IS_CORRECT.with(batch.getSequence()));
         } else {

@@ -28,10 +28,11 @@ import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
+import org.kingcobra.bft.status.Breaker;
 
 /**
  * The typed requests of the executor itself. It answers {@link ListLateWork}, and offers the {@link StorageLimit}, the weights of the
- * {@link Shares} and the {@link JavaRelease} as group settings, through the same two requests as a service offers its settings. It passes the requests about clients to the
+ * {@link Shares}, the {@link JavaRelease} and the lift of circuit breakers as group settings, through the same two requests as a service offers its settings. It passes the requests about clients to the
  * {@link PermitService}.
  */
 final class CoreSettings implements RequestTarget {
@@ -69,7 +70,7 @@ final class CoreSettings implements RequestTarget {
     }
 
     private boolean hasSettings() {
-        return hasLimit() || state.parties.partyCount() > 0;
+        return hasLimit() || state.parties.partyCount() > 0 || state.breakers.lastOpenedAt() > 0;
     }
 
     private boolean hasLimit() {
@@ -104,6 +105,8 @@ final class CoreSettings implements RequestTarget {
         ChangeSetting change = decode(request);
         if (change.name().equals(JAVA_RELEASE)) {
             state.javaRelease.set(numberOf(change));
+        } else if (change.name().equals(Breaker.LIFT_SETTING)) {
+            state.breakers.liftUpTo(numberOf(change));
         } else if (change.name().equals(STORAGE_WEIGHTS)) {
             state.shares.setWeights(change.value());
         } else {
@@ -140,6 +143,9 @@ final class CoreSettings implements RequestTarget {
         }
         if (state.parties.partyCount() > 0) {
             values.put(STORAGE_WEIGHTS, state.shares.weights());
+        }
+        if (state.breakers.lastOpenedAt() > 0) {
+            values.put(Breaker.LIFT_SETTING, Long.toString(state.breakers.liftedUpTo()));
         }
         return values;
     }
@@ -178,6 +184,9 @@ final class CoreSettings implements RequestTarget {
     }
 
     private long numberOf(ChangeSetting change) {
+        if (change.name().equals(Breaker.LIFT_SETTING)) {
+            return ChangeSetting.wholeNumber(1, state.breakers.lastOpenedAt()).apply(change.value());
+        }
         return change.name().equals(JAVA_RELEASE)
                 ? ChangeSetting.wholeNumber(
                                 JavaRelease.OLDEST,

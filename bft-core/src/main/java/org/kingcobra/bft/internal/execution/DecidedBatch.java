@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Breaker;
 
 /**
  * The batch that the group has decided for one sequence. Its envelopes are exactly as their clients signed them.
@@ -13,8 +14,9 @@ import org.kingcobra.bft.model.Digest;
  * @param sequence from 1, without gaps
  * @param envelopes encoded {@code SignedEnvelope}s
  * @param digests the digest of each envelope
+ * @param breakers the circuit breakers that open before the first envelope runs
  */
-public record DecidedBatch(long sequence, List<ByteString> envelopes, List<Digest> digests) {
+public record DecidedBatch(long sequence, List<ByteString> envelopes, List<Digest> digests, List<Breaker> breakers) {
     public DecidedBatch {
         checkArgument(sequence >= 1, "expected a sequence of at least 1, got %s", sequence);
         checkArgument(
@@ -24,6 +26,11 @@ public record DecidedBatch(long sequence, List<ByteString> envelopes, List<Diges
                 digests.size());
         envelopes = List.copyOf(envelopes);
         digests = List.copyOf(digests);
+        breakers = List.copyOf(breakers);
+    }
+
+    public DecidedBatch(long sequence, List<ByteString> envelopes, List<Digest> digests) {
+        this(sequence, envelopes, digests, List.of());
     }
 
     public DecidedBatch(long sequence, List<ByteString> envelopes) {

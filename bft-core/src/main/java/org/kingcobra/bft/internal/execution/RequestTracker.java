@@ -4,26 +4,47 @@ import com.google.common.collect.ImmutableMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
 import org.kingcobra.bft.internal.storage.state.WriteChecksum;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.Breaker;
 
 /**
  * Knows which request the executor is running, so that two kinds of trouble can be reported by name: a handler that does not
- * return, and a replay that differs from the log. Nothing here is replicated state.
+ * return, and a replay that differs from the log. Every handler begins here, so this is also where an open circuit breaker refuses it.
+ * Nothing here is replicated state.
  */
 final class RequestTracker {
+    /** Begins the handler name of the guard of a type of events. */
+    static final String GUARD = "guard ";
+
     private static final String LIBRARY = "a request that no service handles";
 
     private final WriteChecksum writes;
+    private final OpenBreakers breakers;
     private final Map<String, Long> checksums = new LinkedHashMap<>();
     private HandlerObserver observer = HandlerObserver.NONE;
     private String request = LIBRARY;
 
-    RequestTracker(WriteChecksum writes) {
+    /** The batch that runs; 0 between two batches. */
+    private long batch;
+
+    private Supplier<List<Breaker>> declinedQueries = List::of;
+
+    RequestTracker(WriteChecksum writes, OpenBreakers breakers) {
         this.writes = writes;
+        this.breakers = breakers;
+    }
+
+    void decline(Supplier<List<Breaker>> queries) {
+        declinedQueries = queries;
     }
 
     void observe(HandlerObserver newObserver) {
@@ -36,7 +57,7 @@ final class RequestTracker {
 
     /** Runs the code of a service outside a command. */
     <T> T observed(Supplier<String> description, Supplier<T> code) {
-        observer.entered(description);
+        observer.entered(Optional.empty(), description);
         try {
             return code.get();
         } finally {
@@ -45,22 +66,63 @@ final class RequestTracker {
     }
 
     /** Drops the writes since the last batch. A restored replica has not made them. */
-    void beginBatch() {
+    void beginBatch(long sequence) {
+        batch = sequence;
         writes.take();
         checksums.clear();
         request = LIBRARY;
     }
 
+    void endBatch() {
+        batch = 0;
+    }
+
     /** A handler begins. A forwarded request, such as one with a request id, replaces the name of the one that carries it. */
-    void begin(String name, Ordered command) {
+    void begin(String service, String name, Ordered command) {
         request = name;
-        observer.entered(() -> name + " (" + describe(command) + ")");
+        admit(service, name, Optional.of(command.client()), () -> name + " (" + describe(command) + ")");
+    }
+
+    /** A service learns that time has advanced. Each of its timers is {@linkplain #admit admitted} by itself. */
+    void beginDueWork(String service, Ordered reading) {
+        String name = "the timers, expiries and migrations of the service " + service;
+        request = name;
+        observer.entered(Optional.empty(), () -> name + " (" + describe(reading) + ")");
     }
 
     /** The handler of a query begins, within a batch or between two. */
-    void beginQuery(String name, ClientId reader) {
+    void beginQuery(String service, String name, ClientId reader) {
         request = name;
-        observer.entered(() -> name + " (a query of " + reader + ")");
+        admit(service, name, Optional.of(reader), () -> name + " (a query of " + reader + ")");
+    }
+
+    /**
+     * A handler is about to run. The executor's own handlers have no breaker, because one of them lifts the others.
+     *
+     * @throws RefusedException if a circuit breaker is open for it, or if this replica declines it outside a batch
+     */
+    void admit(String service, String handler, Optional<ClientId> client, Supplier<String> description) {
+        Breaker run = new Breaker(batch, service, handler, client);
+        Optional<Breaker> open = breakers.covering(run);
+        if (open.isPresent()) {
+            throw new RefusedException(
+                    CoreStatus.CIRCUIT_BREAKER_OPEN,
+                    CoreReason.BREAKER_OPEN.with(handler, service, open.get().batch()));
+        } else if (batch == 0 && isDeclined(run)) {
+            throw new RefusedException(CoreStatus.CIRCUIT_BREAKER_OPEN, CoreReason.QUERY_DECLINED.with());
+        }
+        observer.entered(service.equals(CoreState.NAME) ? Optional.empty() : Optional.of(run), description);
+    }
+
+    /** A query is declined for all clients, or each new key could restart the replica. A guard has no ordered form to fall back on. */
+    private boolean isDeclined(Breaker run) {
+        for (Breaker hung : declinedQueries.get()) {
+            if (hung.equals(run)
+                    || (!run.handler().startsWith(GUARD) && hung.forAllClients().equals(run.forAllClients()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static String describe(Ordered command) {

@@ -1,26 +1,94 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.common.primitives.Ints;
+import java.lang.management.ManagementFactory;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.execution.HandlerObserver;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.status.Breaker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs a handler that does not return. Such a handler stops all replicas at the same command, and no replica can abort it, because
- * they would not agree on the moment. The replica's own thread is blocked then, so another one looks at it once a second.
+ * Watches the handlers of one executor, and gives up one that runs for too long or exhausts the heap.
+ *
+ * <p>The executing thread is blocked then, so another one looks at it once a second. Java cannot stop a thread. So a handler that is
+ * given up keeps running, and if it ever returns, the executor throws instead of answering.
  */
 public final class HandlerWatchdog implements HandlerObserver {
+    static final String VARIABLE = "KINGCOBRA_HANDLER_LIMIT_SECONDS";
+
+    /** The costliest command that the work limit allows takes about a hundredth of this. */
+    private static final int DEFAULT_LIMIT_SECONDS = 10;
+
+    /** A handler that waits, or whose time goes to the garbage collector, gets this multiple of the limit. */
+    private static final int WAITING_FACTOR = 5;
 
     private static final int FIRST_REPORT_SECONDS = 5;
     private static final int REPEAT_SECONDS = 60;
 
-    private record Running(Supplier<String> description, Thread thread) {}
+    /** The owner of the executor. It is called while the executing thread is inside the handler. */
+    public interface Owner {
+        /** An owner that gives up no handler, which the watchdog then only logs. */
+        Owner PATIENT = new Owner() {
+            @Override
+            public double limitFactor(Breaker run) {
+                return 0;
+            }
+
+            @Override
+            public void giveUp(Breaker run, String symptom) {}
+        };
+
+        /** By how much to multiply the limit for this run of a handler; 0 for no limit. */
+        double limitFactor(Breaker run);
+
+        /**
+         * The executor must be thrown away. This is called at most once.
+         *
+         * @param symptom a predicate such as "has exhausted the heap"
+         */
+        void giveUp(Breaker run, String symptom);
+    }
+
+    /**
+     * When a handler has run for too long.
+     *
+     * @param seconds of CPU time
+     * @param sharers the number of replicas that run each handler in this process. Their time counts together
+     * @param cpuNanos the CPU time of a thread so far
+     */
+    public record Limit(int seconds, int sharers, ToLongFunction<Thread> cpuNanos) {
+        /** The limit that the environment sets. */
+        public static Limit configured(int sharers) {
+            String setting = System.getenv().getOrDefault(VARIABLE, "").strip();
+            Integer seconds = setting.isEmpty() ? Integer.valueOf(DEFAULT_LIMIT_SECONDS) : Ints.tryParse(setting);
+            if (seconds == null || seconds < 1) {
+                throw new GroupStartException("the environment variable " + VARIABLE + " is '" + setting
+                        + "': set it to a positive number of seconds, or remove it");
+            }
+            return new Limit(seconds, sharers, Limit::cpuNanosOf);
+        }
+
+        /** Where Java cannot measure it, the result never changes, so only the longer limit for waiting handlers applies. */
+        @SuppressWarnings("deprecation") // Java 17 lacks the successor of getId.
+        private static long cpuNanosOf(Thread thread) {
+            return ModuleLayer.boot().findModule("java.management").isPresent()
+                            && ManagementFactory.getThreadMXBean().isThreadCpuTimeSupported()
+                    ? ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId())
+                    : 0;
+        }
+    }
+
+    private record Running(Optional<Breaker> run, Supplier<String> description, Thread thread) {}
 
     /** Carries the stack of a handler into the log. It is never thrown. */
     private static final class HandlerStack extends Exception {
@@ -30,36 +98,88 @@ public final class HandlerWatchdog implements HandlerObserver {
         }
     }
 
-    private final int replicaId;
+    /** The executor treats this as trouble of its host, and so never turns it into an answer. */
+    private static final class AbandonedError extends VirtualMachineError {
+        AbandonedError() {
+            super("the handler has returned after it was given up");
+        }
+    }
+
+    private static final Running GIVEN_UP = new Running(Optional.empty(), () -> "", new Thread(() -> {}));
+
+    private final String subject;
+    private final Limit limit;
+    private final Owner owner;
     private final Logger log;
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private @Nullable ScheduledExecutorService timer;
     private @Nullable Running seen;
     private long seconds;
+    private long seenCpuNanos;
 
-    public HandlerWatchdog(int replicaId) {
-        this(replicaId, LoggerFactory.getLogger(HandlerWatchdog.class));
+    /** @param subject names the owner in the log, such as "replica 2" */
+    public HandlerWatchdog(String subject, Limit limit, Owner owner) {
+        this(subject, limit, owner, LoggerFactory.getLogger(HandlerWatchdog.class));
     }
 
-    HandlerWatchdog(int replicaId, Logger log) {
-        this.replicaId = replicaId;
+    HandlerWatchdog(String subject, Limit limit, Owner owner, Logger log) {
+        this.subject = subject;
+        this.limit = limit;
+        this.owner = owner;
         this.log = log;
     }
 
     @Override
-    public void entered(Supplier<String> description) {
-        running.setRelease(new Running(description, Thread.currentThread()));
+    public void entered(Optional<Breaker> run, Supplier<String> description) {
+        replace(new Running(run, description, Thread.currentThread()));
     }
 
     @Override
     public void left() {
-        running.setRelease(null);
+        replace(null);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Each run of a handler has its own object.
+    private void replace(@Nullable Running next) {
+        Running before = running.get();
+        if (before == GIVEN_UP || !running.compareAndSet(before, next)) {
+            throw new AbandonedError();
+        }
+    }
+
+    @Override
+    public void exhaustedHeap() {
+        Optional.ofNullable(running.get()).ifPresent(now -> giveUp(now, "has exhausted the heap"));
+    }
+
+    /** Gives up the running handler, if it is this one. Any thread may call this. */
+    void giveUpIfRunning(Breaker run, String symptom) {
+        Optional.ofNullable(running.get())
+                .filter(now -> now.run().equals(Optional.of(run)))
+                .ifPresent(now -> giveUp(now, symptom));
+    }
+
+    private void giveUp(Running now, String symptom) {
+        if (now.run().filter(run -> owner.limitFactor(run) > 0).isPresent() && running.compareAndSet(now, GIVEN_UP)) {
+            owner.giveUp(now.run().orElseThrow(), symptom);
+        }
+    }
+
+    /** Whether it has given up a handler. That handler's thread may never end. */
+    @SuppressWarnings("ReferenceEquality") // A marker.
+    public boolean hasGivenUp() {
+        return running.get() == GIVEN_UP;
+    }
+
+    /** Whether a batch of this duration may exceed the limit in a replay, where its code is not compiled yet. */
+    boolean isSlow(long micros) {
+        return micros >= TimeUnit.SECONDS.toMicros(limit.seconds()) / 10;
     }
 
     /** Starts its thread, which runs until {@link #stop}. That thread also runs the given check once a second. */
     public synchronized void start(Runnable check) {
-        left();
-        timer = Executors.newSingleThreadScheduledExecutor(ClientWorkers.named("watchdog-" + replicaId));
+        timer = Executors.newSingleThreadScheduledExecutor(
+                ClientWorkers.named("watchdog-" + subject.replace(' ', '-')));
         var unused = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(this::onSecond), 1, 1, TimeUnit.SECONDS);
         var unusedCheck = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(check), 1, 1, TimeUnit.SECONDS);
     }
@@ -76,14 +196,24 @@ public final class HandlerWatchdog implements HandlerObserver {
         Running now = running.get();
         seconds = now == seen ? seconds + 1 : 0;
         seen = now;
-        if (now != null && seconds % REPEAT_SECONDS == FIRST_REPORT_SECONDS) {
+        if (now == null || now == GIVEN_UP || seconds == 0) {
+            return;
+        }
+        if (seconds == 1) { // Most handlers end before, and never load the classes that measure CPU time.
+            seenCpuNanos = limit.cpuNanos().applyAsLong(now.thread());
+        }
+        if (seconds % REPEAT_SECONDS == FIRST_REPORT_SECONDS) {
             log.warn(
-                    "replica {} has been running {} for {} s, and does nothing else until that ends."
-                            + " If it never ends, fix the handler and restart the replicas: see docs/how-to/ship-a-change.md",
-                    replicaId,
+                    "{} has been running {} for {} s, and does nothing else until that ends",
+                    subject,
                     SafeText.line(now.description().get()),
                     seconds,
                     new HandlerStack(now.thread()));
+        }
+        double allowed = limit.seconds() * now.run().map(owner::limitFactor).orElse(0.0);
+        double cpuSeconds = 1 + (limit.cpuNanos().applyAsLong(now.thread()) - seenCpuNanos) / 1e9 * limit.sharers();
+        if (allowed > 0 && seconds >= allowed && (cpuSeconds >= allowed || seconds >= WAITING_FACTOR * allowed)) {
+            giveUp(now, "has run for " + seconds + " s");
         }
     }
 }

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.kingcobra.bft.internal.archive.backup.LogOwner;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.node.replica.Boot;
+import org.kingcobra.bft.internal.node.replica.BreakerRecord;
 import org.kingcobra.bft.internal.node.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.storage.log.FileStorage;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
@@ -39,6 +41,7 @@ public final class ReplicaDisk {
     private final Durability durability;
 
     private final MemoryStorage memory = new MemoryStorage();
+    private volatile ByteString breakersInMemory = ByteString.EMPTY;
     private volatile Optional<FileStorage> files = Optional.empty();
 
     /** The reason why its next start must quarantine the files although they look intact. */
@@ -97,6 +100,25 @@ public final class ReplicaDisk {
         }
         GroupFolder.replace(folder.get().resolve(GroupRecord.FILE), content);
         return !before.isEmpty() && GroupRecord.fromFile(before).isEmpty();
+    }
+
+    /** The bytes of the last {@link #storeBreakers}; empty if there was none. */
+    ByteString readBreakers() {
+        return folder.map(own -> new ReadOnlyStorage(own).read(BreakerRecord.FILE))
+                .orElse(breakersInMemory);
+    }
+
+    /** Returns when the file is on disk. Any thread may call this. */
+    void storeBreakers(ByteString file) {
+        if (folder.isEmpty()) {
+            breakersInMemory = file;
+            return;
+        }
+        try {
+            GroupFolder.replace(folder.get().resolve(BreakerRecord.FILE), file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The newest certificate with each replica's signature, among the files of this history that were quarantined. */

@@ -38,10 +38,10 @@ class BatchFingerprintsTest {
             BatchOutcome batch = batch(sequence);
             ByteString root = batch.tree().root().bytes();
             List<Page> before = ring.pages();
-            ring.add(batch);
+            ring.add(batch, /* isExcused= */ false);
             restored.restore(before);
             assertFalse(ring.pages().equals(restored.pages()));
-            restored.add(batch);
+            restored.add(batch, /* isExcused= */ false);
             assertEquals(ring.pages(), restored.pages());
 
             restored.restore(ring.pages());

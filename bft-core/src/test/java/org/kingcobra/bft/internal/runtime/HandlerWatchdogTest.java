@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.common.base.Throwables;
 import com.google.common.reflect.Reflection;
@@ -27,6 +28,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.status.Breaker;
 import org.slf4j.Logger;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
@@ -44,8 +46,28 @@ class HandlerWatchdogTest {
     record Remind(int seconds) {}
 
     private final List<String> lines = new ArrayList<>();
-    private final HandlerWatchdog watchdog =
-            new HandlerWatchdog(2, Reflection.newProxy(Logger.class, (proxy, method, arguments) -> {
+    private final List<String> givenUp = new ArrayList<>();
+    private long cpuNanos;
+    private long cpuNanosPerSecond = 1_000_000_000;
+    private double factor = 1;
+
+    private final class Owner implements HandlerWatchdog.Owner {
+        @Override
+        public double limitFactor(Breaker run) {
+            return factor;
+        }
+
+        @Override
+        public void giveUp(Breaker run, String symptom) {
+            givenUp.add(run.handler() + " in batch " + run.batch() + " " + symptom);
+        }
+    }
+
+    private final HandlerWatchdog watchdog = new HandlerWatchdog(
+            "replica 2",
+            new HandlerWatchdog.Limit(10, 1, thread -> cpuNanos),
+            new Owner(),
+            Reflection.newProxy(Logger.class, (proxy, method, arguments) -> {
                 FormattingTuple line = MessageFormatter.arrayFormat((String) arguments[0], (Object[]) arguments[1]);
                 lines.add(line.getMessage() + Throwables.getStackTraceAsString(line.getThrowable()));
                 return null;
@@ -64,7 +86,13 @@ class HandlerWatchdogTest {
             .observedBy(watchdog);
 
     private int countMonths(int seconds) {
-        IntStream.rangeClosed(0, seconds).forEach(second -> watchdog.onSecond());
+        IntStream.rangeClosed(0, seconds).forEach(second -> {
+            cpuNanos += cpuNanosPerSecond;
+            watchdog.onSecond();
+        });
+        if (seconds < 0) {
+            throw new OutOfMemoryError("Java heap space");
+        }
         return seconds;
     }
 
@@ -91,6 +119,40 @@ class HandlerWatchdogTest {
                         .map(request -> "(?s)replica 2 has been running " + request + ".*" + CLIENT.id()
                                 + ".* for 5 s.*countMonths.*"),
                 lines.stream());
+    }
+
+    @Test
+    void aHandlerBeyondTheLimitIsGivenUpAndNeverAnsweredAlthoughItReturns() {
+        assertThrows(VirtualMachineError.class, () -> runCommandTimerAndQuery(12));
+
+        assertEquals(List.of("PlanLoan in batch 1 has run for 10 s"), givenUp);
+    }
+
+    @Test
+    void aHandlerThatWaitsGetsFiveTimesTheLimit() {
+        cpuNanosPerSecond = 0;
+
+        assertThrows(VirtualMachineError.class, () -> runCommandTimerAndQuery(55));
+
+        assertEquals(List.of("PlanLoan in batch 1 has run for 50 s"), givenUp);
+    }
+
+    @Test
+    void aHandlerWithoutALimitIsOnlyLogged() {
+        factor = 0;
+
+        runCommandTimerAndQuery(200);
+
+        assertEquals(List.of(), givenUp);
+    }
+
+    @Test
+    void aQueryThatExhaustsTheHeapIsGivenUp() {
+        assertThrows(
+                VirtualMachineError.class,
+                () -> executor.read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(-1))));
+
+        assertEquals(List.of("Forecast in batch 0 has exhausted the heap"), givenUp);
     }
 
     @Test

@@ -159,6 +159,7 @@ final class Reexecution implements Check, Order {
 
         void replay() {
             services.clock().beginBatch(event.sequence());
+            services.model().opened(event.execution().breakers());
             replayAll();
             if (!stopped) {
                 services.clock().endBatch(event);

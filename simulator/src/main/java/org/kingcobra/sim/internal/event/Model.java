@@ -1,6 +1,7 @@
 package org.kingcobra.sim.internal.event;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -13,6 +14,7 @@ import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.Breaker;
 
 /** A sequential model of the services. It executes each operation once, in the group's order. */
 @FunctionalInterface
@@ -34,6 +36,9 @@ public interface Model {
 
     /** Receives the group's actual reply to each operation, once and in order, after {@link #apply}. */
     default void answered(int service, Ordered command, Reply reply) {}
+
+    /** Receives the circuit breakers of each batch, before its first operation. */
+    default void opened(List<Breaker> breakers) {}
 
     /** Is called when a replica's clock reading has advanced the agreed time, as a service is. */
     default void onTime(long agreedTimeMicros) {}

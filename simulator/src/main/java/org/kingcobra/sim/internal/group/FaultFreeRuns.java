@@ -26,9 +26,12 @@ public final class FaultFreeRuns {
 
     private FaultFreeRuns() {}
 
-    /** The time until the first fault. An operator restarts replicas, and empty folders start at different times, so those runs have none. */
+    /** The time until the first fault. An operator or a runaway handler restarts replicas, and empty folders start at different times, so those runs have none. */
     static FaultFreePeriod period(Scenario scenario, Workload workload, LongSupplier transitMicros) {
-        if (scenario.deployment().reconfigures() || scenario.deployment().hasEmptyFolders() || workload.isUpgraded()) {
+        if (scenario.deployment().reconfigures()
+                || scenario.deployment().hasEmptyFolders()
+                || workload.isUpgraded()
+                || workload.hasRunawayHandlers()) {
             return FaultFreePeriod.NONE;
         }
         long untilMicros = Long.MAX_VALUE;

@@ -83,8 +83,9 @@ final class GroupIdentities {
         Optional<Authority> own = shape.workload()
                 .authority(clients.stream().map(Identity::id).toList(), RandomStream.named(seed, "authority"))
                 .filter(any -> !shape.deployment().reconfigures());
-        boolean needsAuthority =
-                shape.deployment().reconfigures() || shape.workload().isUpgraded();
+        boolean needsAuthority = shape.deployment().reconfigures()
+                || shape.workload().isUpgraded()
+                || shape.workload().hasRunawayHandlers();
         authority = own.map(held -> clients.stream()
                         .filter(client -> held.includes(client.id()))
                         .toList())

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.node.replica.StaleExecutionException;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
@@ -82,6 +83,7 @@ final class SimGroup {
     private final Session session;
     private final GroupIdentities identities;
     private final SimMachines machines;
+    private final RunawayHandlers runaways;
     private final ByzantineCommandGenerator rogueCommands;
     private final Optional<GroupBoots> boots;
     private final List<SimReplica> replicas = new ArrayList<>();
@@ -114,6 +116,7 @@ final class SimGroup {
         identities =
                 setup.map(given -> new GroupIdentities(given, shape)).orElseGet(() -> new GroupIdentities(seed, shape));
         machines = new SimMachines(this);
+        runaways = new RunawayHandlers(this);
         rogueCommands = new ByzantineCommandGenerator(this);
         log.observe(rogueCommands);
         network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
@@ -186,9 +189,17 @@ final class SimGroup {
             if (reboots.count(replicaId) >= REBOOTS_MAX && !replica.isCrashed()) {
                 stop(replicaId, replica, "starts again and again, and does not repair its files: " + lost);
             } else if (replica == replicas.get(replicaId) && replica.stopForRestart()) {
+                reach(Mark.PAGE_DAMAGED);
                 reboot(replicaId);
             } else if (!replica.isCrashed()) { // The rest of a step goes on after a crash, and may miss unsynced pages.
                 stop(replicaId, replica, lost.toString());
+            }
+        } catch (RunawayHandlers.Exceeded givenUp) {
+            runaways.restart(replicaId);
+        } catch (StaleExecutionException stale) {
+            if (replica == replicas.get(replicaId) && !replica.isCrashed()) {
+                replica.node().stop();
+                reboot(replicaId);
             }
         } catch (BrokenInvariantError bug) {
             stop(replicaId, replica, String.valueOf(bug.getMessage()));
@@ -354,6 +365,10 @@ final class SimGroup {
         return rogueCommands;
     }
 
+    RunawayHandlers runaways() {
+        return runaways;
+    }
+
     SimMachines machines() {
         return machines;
     }
@@ -385,7 +400,6 @@ final class SimGroup {
 
     /** The replica has closed its log in good order, and starts again within its process. */
     private void reboot(int replicaId) {
-        reach(Mark.PAGE_DAMAGED);
         reboots.add(replicaId);
         endReplica(replicaId, /* losesVotes= */ false);
         disks.get(replicaId).settle();
@@ -421,6 +435,7 @@ final class SimGroup {
         log.restarts(replicaId, found);
         disks.get(replicaId).apply(found);
         if (found.forgetsVotes()) {
+            runaways.forgets(replicaId);
             setAmnesiac(replicaId);
         }
         if (found.deceives()) {

@@ -342,4 +342,9 @@ final class SimOperator extends OperatorScript {
         then(() -> group.reach(Mark.KEY_ROTATED));
         return true;
     }
+
+    /** A key of the first authority, or of a later one. */
+    Identity holder(ClientId key) {
+        return holders.getOrDefault(key, group.identities().authority());
+    }
 }

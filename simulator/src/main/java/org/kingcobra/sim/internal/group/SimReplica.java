@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Mount;
@@ -19,6 +20,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.HandlerObserver;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -48,6 +50,7 @@ import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.event.SimEvent;
@@ -116,6 +119,7 @@ final class SimReplica {
     private CatchUpCheck catchUp = new CatchUpCheck(0, 0);
     private boolean isTickDue;
     private boolean isUsageDue;
+    private boolean hasRunSlowHandler;
     private int syncsInInbox;
 
     /** The highest sequence for which this run has sent an ACCEPT. */
@@ -178,7 +182,26 @@ final class SimReplica {
     private BatchExecutor newExecutor(List<Mount> mounts) {
         BatchExecutor executor = group.newExecutor(mounts);
         executor.compileCodecsAfter(1 << compilations.below(COMPILE_USES_BITS));
-        return executor;
+        return executor.observedBy(new Watchdog());
+    }
+
+    /** Gives up the handlers that the run lets hang, as the watchdog of production does. */
+    private final class Watchdog implements HandlerObserver {
+        private Optional<Breaker> running = Optional.empty();
+
+        @Override
+        public void entered(Optional<Breaker> run, Supplier<String> description) {
+            running = run.filter(any -> node.isPresent()); // The rest of a step goes on after a crash.
+            if (running.isPresent()) {
+                hasRunSlowHandler |= group.runaways().enter(replicaId, node(), running.get());
+            }
+        }
+
+        @Override
+        public void exhaustedHeap() {
+            running.ifPresent(run -> node().giveUp(run));
+            running = Optional.empty();
+        }
     }
 
     ReplicaNode node() {
@@ -615,6 +638,25 @@ final class SimReplica {
         public boolean writeHistory() {
             return history.isEmpty()
                     || (isAlive() && history.get().upkeep().writer().write());
+        }
+
+        @Override
+        public ByteString readBreakers() {
+            return disk.breakers();
+        }
+
+        @Override
+        public void storeBreakers(ByteString file) {
+            if (isAlive()) {
+                disk.storeBreakers(file);
+            }
+        }
+
+        @Override
+        public boolean wasBatchSlow() {
+            boolean wasSlow = hasRunSlowHandler;
+            hasRunSlowHandler = false;
+            return wasSlow;
         }
 
         @Override

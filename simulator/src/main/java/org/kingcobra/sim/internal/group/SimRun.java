@@ -114,6 +114,7 @@ public final class SimRun {
             script.start(scenario.healAtMicros());
             scripts.add(0, script);
         });
+        group.runaways().start(operator::holder);
         group.start();
         group.settle(scenario.healAtMicros());
         injector.heal();

@@ -88,6 +88,7 @@ public final class SimDisk implements Storage {
     }
 
     private final EventQueue queue;
+    private ByteString breakers = ByteString.EMPTY;
     private final RandomStream random;
     private NavigableMap<String, Writes> written = new TreeMap<>();
     private NavigableMap<String, Writes> synced = new TreeMap<>();
@@ -481,6 +482,15 @@ public final class SimDisk implements Storage {
         settle(new TreeMap<>());
     }
 
+    /** The replica's file of circuit breakers. It is no part of the log, and each write is synced at once. */
+    public ByteString breakers() {
+        return breakers;
+    }
+
+    public void storeBreakers(ByteString file) {
+        breakers = file;
+    }
+
     /** Copies all written data at one instant, as a snapshot of a volume does. */
     public void keepCopy() {
         copy = Optional.of(new TreeMap<>(written));
@@ -511,6 +521,7 @@ public final class SimDisk implements Storage {
 
     /** Leaves the contents that a restarted replica finds after this outcome. */
     public void apply(DiskOutcome outcome) {
+        breakers = outcome.forgetsVotes() ? ByteString.EMPTY : breakers;
         switch (outcome) {
             case SYNCED_PREFIX, FULL -> crash();
             case KILLED -> keepAll();

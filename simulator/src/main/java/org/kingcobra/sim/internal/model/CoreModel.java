@@ -107,7 +107,7 @@ public final class CoreModel {
     public CoreModel(Supplier<Membership> keys, ExecutionLimits rules, boolean listsClients) {
         this.members = new ModelMembers(keys.get(), rules);
         this.authority = new ModelAuthority(members, listsClients);
-        this.evidence = new ModelEvidence(keys, members);
+        this.evidence = new ModelEvidence(keys, members, rules);
         this.convictions = new ModelConvictions(members);
         this.versions = new ModelVersions(members);
         this.settings = new ModelSettings(

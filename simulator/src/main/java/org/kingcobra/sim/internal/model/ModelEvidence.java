@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
 import org.kingcobra.bft.internal.message.Batch;
@@ -41,19 +42,26 @@ final class ModelEvidence {
 
     private final Supplier<Membership> keys;
     private final ModelMembers members;
-    /** The chain head and the root of each executed batch. */
+    private final long logBatches;
+    private long judgedFrom;
+
+    /** The chain head and the root of each executed batch; neither for those that closely follow a circuit breaker. */
     private final TreeMap<Long, List<ByteString>> results = new TreeMap<>();
 
     /** @param keys verifies signatures, and names the group and its history */
-    ModelEvidence(Supplier<Membership> keys, ModelMembers members) {
+    ModelEvidence(Supplier<Membership> keys, ModelMembers members, ExecutionLimits limits) {
+        this.logBatches = 2L * limits.checkpointInterval() + limits.window();
         this.keys = keys;
         this.members = members;
     }
 
     void executed(BatchOutcome batch) {
+        judgedFrom = batch.breakers().isEmpty() ? judgedFrom : batch.sequence() + logBatches;
         results.put(
                 batch.sequence(),
-                List.of(batch.chainHead().bytes(), batch.tree().root().bytes()));
+                batch.sequence() < judgedFrom
+                        ? List.of()
+                        : List.of(batch.chainHead().bytes(), batch.tree().root().bytes()));
         results.remove(batch.sequence() - BATCHES_KEPT);
     }
 
@@ -156,7 +164,11 @@ final class ModelEvidence {
             kind = ReplicaFault.Kind.CONTRADICTS_ITS_BATCH;
             require(isThisHistory(batch.getHistory()), CoreRefusal.REPLY_OF_ANOTHER_HISTORY);
             boolean isOfTheFuture = results.isEmpty() || batch.getSequence() > results.lastKey();
-            require(isOfTheFuture || results.containsKey(batch.getSequence()), CoreRefusal.REPLY_OF_A_FORGOTTEN_BATCH);
+            require(
+                    isOfTheFuture
+                            || !results.getOrDefault(batch.getSequence(), List.of())
+                                    .isEmpty(),
+                    CoreRefusal.REPLY_OF_A_FORGOTTEN_BATCH);
             require(
                     !List.of(batch.getChainHead(), batch.getRoot()).equals(results.get(batch.getSequence())),
                     CoreRefusal.REPLY_IS_TRUE);

@@ -75,7 +75,8 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         this.check = new EnvelopeCheck(genesis.groupId(), Ed25519.fastest());
         int n = genesis.size().n();
         long heapBytes = Runtime.getRuntime().maxMemory() / n; // All replicas share the heap.
-        this.watchdog = new HandlerWatchdog(replicaId);
+        this.watchdog = new HandlerWatchdog(
+                "replica " + replicaId, HandlerWatchdog.Limit.configured(1), HandlerWatchdog.Owner.PATIENT);
         this.executor = new BatchExecutor(
                         genesis,
                         this::checkOrdered,

@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -72,6 +73,9 @@ public final class BackupFile {
     private static final byte SUMMARY = 4;
     private static final byte PAGE = 5;
 
+    /** A signed ruling on a circuit breaker in one of the decisions. */
+    private static final byte RULING = 6;
+
     /**
      * The first entry, in the encoding of {@link RecordCodec}.
      *
@@ -87,7 +91,16 @@ public final class BackupFile {
      * @param heads the chain heads and the checksums of writes that replicas had after some batches. Nothing certifies them
      */
     public record Contents(
-            Optional<RecoveryResult.Snapshot> snapshot, List<Message.Decided> decisions, List<HeadProto> heads) {}
+            Optional<RecoveryResult.Snapshot> snapshot,
+            List<Message.Decided> decisions,
+            List<HeadProto> heads,
+            List<Ruling.Signed> rulings) {
+        /** Contents without circuit breakers. */
+        public Contents(
+                Optional<RecoveryResult.Snapshot> snapshot, List<Message.Decided> decisions, List<HeadProto> heads) {
+            this(snapshot, decisions, heads, List.of());
+        }
+    }
 
     private final Path path;
     private final FileChannel channel;
@@ -108,6 +121,9 @@ public final class BackupFile {
             long last = contents.decisions().size();
             for (Message.Decided decided : contents.decisions()) {
                 out.decision(decided);
+            }
+            for (Ruling.Signed signed : contents.rulings()) {
+                out.ruling(signed);
             }
             if (contents.snapshot().isPresent()) {
                 RecoveryResult.Snapshot snapshot = contents.snapshot().get();
@@ -146,6 +162,10 @@ public final class BackupFile {
 
         void decision(Message.Decided decided) throws IOException {
             write(DECISION, MessageCodec.encode(decided));
+        }
+
+        void ruling(Ruling.Signed signed) throws IOException {
+            write(RULING, signed.encode());
         }
 
         void checkpoint(Certificate certificate, ByteString summary) throws IOException {
@@ -221,6 +241,9 @@ public final class BackupFile {
                 checkpoint.stream().toList(),
                 this::state,
                 () -> entries(DECISION).flatMap(BackupFile::decision).iterator(),
+                () -> entries(RULING)
+                        .flatMap(entry -> Ruling.Signed.decode(entry.bytes()).stream())
+                        .iterator(),
                 header.heads(),
                 last,
                 last);

@@ -30,6 +30,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.admin.Backups;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
+import org.kingcobra.bft.internal.execution.breaker.Rulings;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
@@ -154,11 +156,24 @@ public final class BackupTaker {
                     last++;
                 }
             }
+            for (Ruling.Signed signed : rulingsIn(responses)) {
+                out.ruling(signed);
+            }
             if (checkpoint.isPresent()) {
                 copyState(checkpoint.get(), out);
             }
             return new Backups.Backup(group.genesis().groupId(), historyId.orElseThrow(), last, out.finish());
         }
+    }
+
+    /** A batch that was answered before the call has its rulings at one correct replica of the quorum, or is in its checkpoint. */
+    private List<Ruling.Signed> rulingsIn(List<BackupResponse> responses) {
+        Rulings valid = new Rulings(List.of());
+        responses.stream()
+                .flatMap(response -> response.getRulingsList().stream())
+                .flatMap(bytes -> Ruling.Signed.decode(bytes).stream())
+                .forEach(signed -> valid.addIfNews(signed, historyId.orElseThrow(), group.chain()));
+        return valid.after(0);
     }
 
     /** Asks all voters for their progress, and returns the responses of a quorum or more. */

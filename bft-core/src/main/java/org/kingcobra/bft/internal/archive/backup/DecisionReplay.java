@@ -20,6 +20,8 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
+import org.kingcobra.bft.internal.execution.breaker.Rulings;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -30,6 +32,7 @@ import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.bft.status.Split;
 
 /**
@@ -51,9 +54,12 @@ final class DecisionReplay {
     private final List<StoredHistory> sources;
     private final List<Replayed> done = new ArrayList<>();
     private final NavigableMap<Long, Result> results = new TreeMap<>();
+    private final Rulings rulings = new Rulings(List.of());
+    private final long lastBatch;
     private Path lastSource;
 
-    DecisionReplay(Restored start, List<StoredHistory> sources) {
+    DecisionReplay(Restored start, List<StoredHistory> sources, long lastBatch) {
+        this.lastBatch = lastBatch;
         this.start = start;
         this.executor = start.executor();
         this.sources = sources;
@@ -64,11 +70,21 @@ final class DecisionReplay {
     /** Makes one pass, and returns whether it has executed a batch. The next pass may know the keys of a newer configuration. */
     boolean advance() throws MalformedStateException {
         int before = done.size();
+        long configuration = executor.configuration().number();
+        for (StoredHistory source : sources) {
+            for (Ruling.Signed signed : source.rulings()) {
+                if (signed.ruling().configuration() == configuration) {
+                    rulings.addIfNews(signed, start.historyId(), executor.configurations());
+                }
+            }
+        }
         try {
             for (Decision next : certified().tailMap(executor.sequence(), false).values()) {
                 Message.Decided decided = next.read().get();
                 if (decided.certificate().sequence() != executor.sequence() + 1
-                        || next.membership() != executor.membership().id()) {
+                        || next.membership() != executor.membership().id()
+                        || executor.configuration().number() != configuration
+                        || executor.sequence() >= lastBatch) {
                     break;
                 }
                 execute(next, decided.batch());
@@ -107,10 +123,12 @@ final class DecisionReplay {
 
     private void execute(Decision next, Batch batch) {
         Digest before = executor.chainHead();
-        BatchOutcome result =
-                executor.apply(new DecidedBatch(executor.sequence() + 1, batch.envelopes(), batch.digests()));
+        long sequence = executor.sequence() + 1;
+        List<Breaker> breakers =
+                rulings.breakersOf(sequence, executor.configuration().number());
+        BatchOutcome result = executor.apply(new DecidedBatch(sequence, batch.envelopes(), batch.digests(), breakers));
         done.add(new Replayed(
-                next.read(), before, result.tree().root(), result.tree().leafCount()));
+                next.read(), before, result.tree().root(), result.tree().leafCount(), breakers));
         long written = LogRecord.Executed.sumOf(result.checksums().values());
         long writes = results.lastEntry().getValue().writes() + written;
         results.put(result.sequence(), new Result(result.chainHead(), writes));
@@ -139,7 +157,8 @@ final class DecisionReplay {
         var contents = new BackupFile.Contents(
                 start.contents().snapshot(),
                 Lists.transform(done, each -> each.decided().get()),
-                heads);
+                heads,
+                rulings.after(results.firstKey()));
         return new Restored(executor, lastSource, start.group(), start.historyId(), contents, done, start.warnings());
     }
 

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.HandlerObserver;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
@@ -35,10 +36,12 @@ import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
+import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.status.Breaker;
 
 /**
  * Reads a group's state from backups and replicas' folders. It needs no lock and no private key, and changes no file.
@@ -71,7 +74,12 @@ public final class StoredGroup {
     }
 
     /** A batch with the root of the answers that the given services gave, and the chain head before it. */
-    public record Replayed(Supplier<Message.Decided> decided, Digest previousHead, Digest root, int leafCount) {}
+    public record Replayed(
+            Supplier<Message.Decided> decided,
+            Digest previousHead,
+            Digest root,
+            int leafCount,
+            List<Breaker> breakers) {}
 
     /** A checkpoint whose state a source claims to hold. */
     private record Claim(StoredHistory source, Certificate signed) {}
@@ -237,12 +245,20 @@ public final class StoredGroup {
      * @throws MalformedStateException if no state is certified, the mounts do not fit it, or quorums contradict each other
      */
     public Restored restore(List<Mount> mounts) throws MalformedStateException {
+        return restore(mounts, Long.MAX_VALUE, HandlerObserver.NONE);
+    }
+
+    /** As {@link #restore(List)}, up to a batch at most. The observer sees each handler of the replay. */
+    public Restored restore(List<Mount> mounts, long lastBatch, HandlerObserver observer)
+            throws MalformedStateException {
         Restored start = newestCheckpoint(sources, mounts, /* isWhole= */ true);
-        DecisionReplay replay = new DecisionReplay(start, sources);
+        start.executor().observedBy(observer);
+        DecisionReplay replay = new DecisionReplay(start, sources, lastBatch);
         while (replay.advance()) {
             requireKnownChain(start.group(), start.executor().configurations());
         }
         Restored state = requireState(replay.state());
+        state.executor().observedBy(HandlerObserver.NONE);
         for (StoredHistory each : sources) {
             if (each.voted() > state.executor().sequence()) {
                 state.warnings()
@@ -251,19 +267,36 @@ public final class StoredGroup {
                                 + " batches were executed. Another replica's folder may reach further.");
             }
             if (!Files.isDirectory(each.source()) && !each.source().equals(start.source())) {
-                state.warnings().addAll(releaseWarnings(each, mounts));
+                state.warnings().addAll(releaseWarnings(each, mounts, observer));
             }
         }
         problems.forEach(problem -> state.warnings().add("Ignored a source or its state: " + problem + "."));
         return state;
     }
 
-    /** Replays a backup from its own checkpoint, so that a newer one cannot hide what it shows about the release. */
+    /** The sources whose unsigned notes say that a replica has answered this batch or a later one. */
+    public List<String> sourcesThatAnswered(long batch) {
+        return sources.stream()
+                .filter(source -> source.heads().stream().anyMatch(note -> note.getSequence() >= batch))
+                .map(source -> source.source().toString())
+                .toList();
+    }
+
+    /**
+     * Replays a backup from its own checkpoint, so that a newer one cannot hide what it shows about the release. It ends with the
+     * last batch that the backup has notes on, because a later one may hang.
+     */
     @SuppressWarnings("IllegalCatch") // The release need not run an older state, and a forger may have kept any.
-    private Set<String> releaseWarnings(StoredHistory backup, List<Mount> mounts) {
+    private Set<String> releaseWarnings(StoredHistory backup, List<Mount> mounts, HandlerObserver observer) {
         List<StoredHistory> own = List.of(backup);
         try {
-            var replay = new DecisionReplay(newestCheckpoint(own, mounts, /* isWhole= */ true), own);
+            Restored start = newestCheckpoint(own, mounts, /* isWhole= */ true);
+            start.executor().observedBy(observer);
+            long lastNoted = backup.heads().stream()
+                    .mapToLong(HeadProto::getSequence)
+                    .max()
+                    .orElse(0);
+            var replay = new DecisionReplay(start, own, lastNoted);
             return replay.advance() ? replay.state().warnings() : Set.of();
         } catch (MalformedStateException | RuntimeException e) {
             return Set.of();

@@ -10,13 +10,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.node.replica.BreakerRecord;
 import org.kingcobra.bft.internal.storage.log.LogSalvage;
 import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
 import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
@@ -32,6 +35,7 @@ import org.kingcobra.bft.model.Digest;
  * @param source the backup, or the folder with the log
  * @param states reads the state of one of the checkpoints; empty unless the files hold the state with its digest
  * @param decisions in any order. Each iteration reads them again
+ * @param rulings on the circuit breakers in those decisions
  * @param heads the unsigned notes on some batches' results
  * @param decided the last batch that it claims to hold
  * @param voted the last batch that it knows of
@@ -43,6 +47,7 @@ record StoredHistory(
         List<Certificate> checkpoints,
         Function<Certificate, Optional<StateImage>> states,
         Iterable<Decision> decisions,
+        Iterable<Ruling.Signed> rulings,
         List<HeadProto> heads,
         long decided,
         long voted) {
@@ -113,6 +118,12 @@ record StoredHistory(
                         .filter(state -> StoredGroup.digestOf(state.summary(), state.pages())
                                 .equals(checkpoint.digest())),
                 () -> decisions(log, owner).iterator(),
+                Stream.of(folder, QuarantineFolder.replicaOf(folder))
+                        .distinct()
+                        .flatMap(each ->
+                                BreakerRecord.fromFile(new ReadOnlyStorage(each).read(BreakerRecord.FILE)).stream())
+                        .flatMap(stored -> stored.rulings().stream())
+                        .toList(),
                 heads,
                 signed.stream().mapToLong(Certificate::sequence).max().orElse(0),
                 log.highestSequence(owner));

@@ -11,6 +11,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Breaker;
 
 /**
  * Consecutive batches, as one file or one response holds them. Their chain heads are computed and never read, so a trusted head
@@ -24,13 +25,21 @@ record BatchRange(ChainPoint start, List<Step> steps, Optional<HistoryCheckpoint
      * One batch.
      *
      * @param root of its answers and events
+     * @param breakers the circuit breakers that open with it
      */
-    record Step(Batch batch, Digest root, int leafCount, Optional<Certificate> decision, ChainPoint after) {
+    record Step(
+            Batch batch,
+            Digest root,
+            int leafCount,
+            List<Breaker> breakers,
+            Optional<Certificate> decision,
+            ChainPoint after) {
         static Step of(Batch batch, BatchOutcome execution, Optional<Certificate> decision) {
             return new Step(
                     batch,
                     execution.tree().root(),
                     execution.tree().leafCount(),
+                    execution.breakers(),
                     decision,
                     new ChainPoint(execution.sequence(), execution.chainHead()));
         }

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.archive.history;
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.internal.bytes.ByteStrings.checksum;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
@@ -16,6 +17,7 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
@@ -26,6 +28,7 @@ import org.kingcobra.bft.internal.util.wire.HistoryEntryProto;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Breaker;
 
 /** The bytes of a {@link BatchRange}. Each entry follows its length and its CRC-32C. Any bytes decode, up to the first damage. */
 final class BatchRangeCodec {
@@ -111,7 +114,8 @@ final class BatchRangeCodec {
         return HistoryBatchProto.newBuilder()
                 .addAllEnvelopes(step.batch().envelopes())
                 .setRoot(step.root().bytes())
-                .setLeafCount(step.leafCount());
+                .setLeafCount(step.leafCount())
+                .addAllBreakers(Lists.transform(step.breakers(), OpenBreakers.CODEC::encode));
     }
 
     private static ByteString deflated(HistoryBatchesProto batches) {
@@ -190,11 +194,17 @@ final class BatchRangeCodec {
         checkArgument(envelopes <= ENVELOPES_MAX, "expected fewer envelopes");
         Batch batch = Batch.of(encoded.getEnvelopesList());
         Digest root = new Digest(encoded.getRoot());
-        end = end.next(batch, root, encoded.getLeafCount());
+        List<Breaker> breakers = encoded.getBreakersList().stream()
+                .map(bytes -> OpenBreakers.CODEC
+                        .tryDecode(bytes)
+                        .orElseThrow(() -> new IllegalArgumentException("expected a breaker")))
+                .toList();
+        end = end.next(batch, root, encoded.getLeafCount(), breakers);
         steps.add(new BatchRange.Step(
                 batch,
                 root,
                 encoded.getLeafCount(),
+                breakers,
                 encoded.hasDecision() ? MessageCodec.decodeCertificate(encoded.getDecision()) : Optional.empty(),
                 end));
     }

@@ -2,12 +2,15 @@ package org.kingcobra.bft.internal.archive.history;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.util.List;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.archive.backup.Successor;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Breaker;
 
 /** The chain head after a batch. It covers every envelope, answer and event since the group's bootstrap. */
 public record ChainPoint(long sequence, Digest head) {
@@ -22,10 +25,11 @@ public record ChainPoint(long sequence, Digest head) {
     }
 
     /** The point after the next batch, as its execution computes it. */
-    ChainPoint next(Batch batch, Digest root, int leafCount) {
+    ChainPoint next(Batch batch, Digest root, int leafCount, List<Breaker> breakers) {
         Digest.Hasher hasher = Digest.hasher().add(head).add(sequence + 1);
         batch.digests().forEach(hasher::add);
-        return new ChainPoint(sequence + 1, hasher.add(root).add(leafCount).digest());
+        return new ChainPoint(
+                sequence + 1, OpenBreakers.chain(hasher.add(root).add(leafCount).digest(), breakers));
     }
 
     HeadProto encode() {

@@ -30,6 +30,7 @@ import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
@@ -157,13 +158,23 @@ public final class HistoryReplay {
             }
         }
         CertifiedHistory rest = later.between(state.sequence() + 1, TO_THE_END);
+        List<Ruling.Signed> rulings = old.contents().rulings();
         for (Piece<Path> piece : rest.piecesOf(rest.newest())) {
             for (BatchRange.Step step : rest.read(piece).steps()) {
+                if (!step.breakers().stream()
+                        .allMatch(breaker -> rulings.stream()
+                                .anyMatch(signed -> signed.ruling().breaker().equals(Optional.of(breaker))))) {
+                    warnings.accept(
+                            "The history continues with a circuit breaker in batch "
+                                    + step.after().sequence()
+                                    + ", whose signatures it lacks. Add the data folder of a replica that has executed that batch.");
+                    return new BackupFile.Contents(snapshot, decisions, heads, rulings);
+                }
                 decisions.add(new Message.Decided(step.decision().orElseThrow(), step.batch()));
                 heads.add(step.after().encode());
             }
         }
-        return new BackupFile.Contents(snapshot, decisions, heads);
+        return new BackupFile.Contents(snapshot, decisions, heads, rulings);
     }
 
     private Result runFrom(Optional<BatchExecutor> start) throws IOException {
@@ -271,7 +282,7 @@ public final class HistoryReplay {
         CallCollector collector = new CallCollector(executor, listener);
         BatchOutcome execution = executor.apply(
                 new DecidedBatch(
-                        sequence, step.batch().envelopes(), step.batch().digests()),
+                        sequence, step.batch().envelopes(), step.batch().digests(), step.breakers()),
                 collector);
         List<Call> calls = collector.calls();
         if (!execution.chainHead().equals(step.after().head())) {

@@ -35,8 +35,10 @@ public final class RebuiltBatches {
             for (long bytes = 0; !rest.isEmpty() && bytes <= FILE_BYTES; ) {
                 StoredGroup.Replayed each = rest.remove();
                 Batch batch = each.decided().get().batch();
-                ChainPoint after = range.end().next(batch, each.root(), each.leafCount());
-                range.steps().add(new BatchRange.Step(batch, each.root(), each.leafCount(), Optional.empty(), after));
+                ChainPoint after = range.end().next(batch, each.root(), each.leafCount(), each.breakers());
+                range.steps()
+                        .add(new BatchRange.Step(
+                                batch, each.root(), each.leafCount(), each.breakers(), Optional.empty(), after));
                 bytes += batch.bytes();
             }
             Files.createDirectories(folder.path());

@@ -12,11 +12,21 @@ public sealed interface DueWork {
     /** Names the work in the metrics, so it comes from a small, fixed set. */
     String label();
 
+    /** Names the work in a circuit breaker. */
+    default String handler() {
+        return label();
+    }
+
     /** A run of a timer, with the name and the encoding of its record. */
     record Timer(String name, ByteString body) implements DueWork {
         @Override
         public String label() {
             return name;
+        }
+
+        @Override
+        public String handler() {
+            return "timer " + name;
         }
     }
 
@@ -26,6 +36,11 @@ public sealed interface DueWork {
         public String label() {
             return "(expiry)";
         }
+
+        @Override
+        public String handler() {
+            return "expiry " + map;
+        }
     }
 
     /** The rewrite of one entry, for a migration or a new index. */
@@ -33,6 +48,11 @@ public sealed interface DueWork {
         @Override
         public String label() {
             return "(migration)";
+        }
+
+        @Override
+        public String handler() {
+            return "migration " + map;
         }
     }
 

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.node.replica;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
@@ -11,10 +12,11 @@ import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.LinkMark;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * Answers the requests of a client that takes a backup. It serves the snapshot of a stable checkpoint, and the batches
- * decided after that checkpoint.
+ * decided after that checkpoint. The authority's approvals of circuit breakers arrive the same way, because they cannot be ordered.
  */
 final class BackupServer {
     /** A response ends with the piece that makes it larger than this. So it holds up the ordering for about a millisecond. */
@@ -30,11 +32,13 @@ final class BackupServer {
 
     private final OrderingReplica order;
     private final StateTransfer transfer;
+    private final BreakerVoting breakers;
     private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
 
     private final PeerRateLimit decisionBytes = new PeerRateLimit(DECISION_BYTES_PER_PERIOD, 250_000);
 
-    BackupServer(OrderingReplica order, StateTransfer transfer) {
+    BackupServer(OrderingReplica order, StateTransfer transfer, BreakerVoting breakers) {
+        this.breakers = breakers;
         this.order = order;
         this.transfer = transfer;
     }
@@ -45,7 +49,13 @@ final class BackupServer {
         if (!responses.take(asker, 1, nowMicros)) {
             return response;
         }
+        Ruling.Signed.decode(request.getApproval()).ifPresent(approval -> {
+            breakers.onApproval(approval);
+            breakers.signersOf(approval.ruling()).forEach(key -> response.addApprovers(key.key()));
+        });
         if (request.hasConfiguration()) {
+            breakers.rulingsAfter(order.stableSequence()).forEach(signed -> response.addRulings(signed.encode()));
+            breakers.vote().map(RecordCodec.of(Ruling.class)::encode).ifPresent(response::setBreakerVote);
             response.setHistory(order.membership().historyId().bytes())
                     .setLinks(order.membership().chain().linksAfter(request.getConfiguration()));
             order.readMark()

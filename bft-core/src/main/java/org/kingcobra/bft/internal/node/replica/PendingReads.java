@@ -307,6 +307,9 @@ public final class PendingReads {
                 ? state.read(request.client(), query.service(), query.payload())
                 : state.refusalOf(request.client());
         state.meter().end(reply);
+        if (reply.equals(BatchExecutor.DECLINED)) {
+            return ReadResponse.declined(at);
+        }
         long steps = (isPermitted ? state.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
         stepsLeft -= steps;
         debt.steps.charge(request.client(), steps);

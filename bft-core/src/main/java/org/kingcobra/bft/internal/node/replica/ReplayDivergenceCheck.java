@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.storage.log.WriteBarrier;
 import org.kingcobra.bft.model.Digest;
@@ -52,6 +53,12 @@ final class ReplayDivergenceCheck {
         return !earlier.isEmpty();
     }
 
+    /** Whether an earlier run has answered a batch after this chain head, which also covers the batch's circuit breakers. */
+    boolean hasAnswered(long sequence, Digest previousHead) {
+        LogRecord.Executed before = earlier.get(sequence);
+        return before != null && before.previousHead().equals(previousHead);
+    }
+
     /** The highest sequence that an earlier run has answered and this run has not, or 0. */
     long lastUnreplayed() {
         return earlier.isEmpty() ? 0 : earlier.lastKey();
@@ -76,12 +83,13 @@ final class ReplayDivergenceCheck {
 
     /**
      * Logs or compares a batch's answers, before they are sent. A record that began at another chain head is ignored.
-     * It comes from a run that had diverged, and whose state was replaced since.
+     * It comes from a run that had diverged, or that did not know a circuit breaker yet.
      *
      * @throws IncompatibleServicesException if an earlier run answered the same batch differently, or with other writes
      *     or work
      */
-    void add(Digest previousHead, BatchOutcome execution, Supplier<List<ServiceStatus>> services) {
+    void add(Digest headBefore, BatchOutcome execution, Supplier<List<ServiceStatus>> services) {
+        Digest previousHead = OpenBreakers.chain(headBefore, execution.breakers());
         long sequence = execution.sequence();
         List<Long> checksums = List.copyOf(execution.checksums().values());
         LogRecord.Executed now =

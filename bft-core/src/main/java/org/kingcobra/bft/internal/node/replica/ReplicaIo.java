@@ -37,6 +37,22 @@ public interface ReplicaIo {
         return execution.get();
     }
 
+    /** Whether the last batch took so long that its replay might exceed the limit for a handler. */
+    default boolean wasBatchSlow() {
+        return false;
+    }
+
+    /** The bytes of the last {@link #storeBreakers}; empty if there was none. */
+    ByteString readBreakers();
+
+    /** Replaces the replica's {@link BreakerRecord}, and returns when that is on disk. It throws if it cannot. */
+    void storeBreakers(ByteString file);
+
+    /** Whether all replicas share this process, so that none can lie about a circuit breaker. */
+    default boolean trustsPeers() {
+        return false;
+    }
+
     /** Comes before {@link #executed}, for a shell that keeps the whole history. */
     default void chained(Message.Decided decided, Digest previousHead, BatchOutcome execution) {}
 

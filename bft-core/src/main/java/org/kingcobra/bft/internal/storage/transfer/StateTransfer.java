@@ -83,8 +83,13 @@ public final class StateTransfer {
 
     /** Fetches a state of at least this checkpoint's sequence. */
     public List<TransferEffect> need(Certificate checkpoint, long atMicros) {
+        return need(checkpoint.sequence(), atMicros);
+    }
+
+    /** Fetches a state of at least this sequence. A correct peer must have a stable checkpoint that covers it. */
+    public List<TransferEffect> need(long sequence, long atMicros) {
         countsItself = true; // The wanted sequence is known, so one answer less cannot lead to an older state.
-        return want(checkpoint.sequence(), atMicros);
+        return want(sequence, atMicros);
     }
 
     /** The replica has a new state. Later downloads put their pages into its store. */

@@ -7,6 +7,7 @@ import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.MessageLimits;
 import org.kingcobra.bft.internal.util.wire.AskChunkProto;
+import org.kingcobra.bft.internal.util.wire.BatchFinishedProto;
 import org.kingcobra.bft.internal.util.wire.FoundChunkProto;
 import org.kingcobra.bft.internal.util.wire.FoundManifestProto;
 import org.kingcobra.bft.internal.util.wire.ManifestProto;
@@ -48,6 +49,13 @@ public final class TransferCodec {
             encoded.setAskLinks(ask.known());
         } else if (message instanceof TransferMessage.FoundLinks found) {
             encoded.setFoundLinks(found.page());
+        } else if (message instanceof TransferMessage.SignedRuling ruling) {
+            encoded.setSignedRuling(ruling.bytes());
+        } else if (message instanceof TransferMessage.BatchFinished finished) {
+            encoded.setBatchFinished(BatchFinishedProto.newBuilder()
+                    .setSequence(finished.sequence())
+                    .setBreakers(finished.breakers())
+                    .setIsCheckpointed(finished.isCheckpointed()));
         } else if (message instanceof TransferMessage.Gone gone) {
             encoded.setGone(gone.sequence());
         } else {
@@ -89,6 +97,12 @@ public final class TransferCodec {
             case GONE -> new TransferMessage.Gone(message.getGone());
             case ASK_LINKS -> new TransferMessage.AskLinks(message.getAskLinks());
             case FOUND_LINKS -> new TransferMessage.FoundLinks(message.getFoundLinks());
+            case SIGNED_RULING -> new TransferMessage.SignedRuling(message.getSignedRuling());
+            case BATCH_FINISHED ->
+                new TransferMessage.BatchFinished(
+                        message.getBatchFinished().getSequence(),
+                        message.getBatchFinished().getBreakers(),
+                        message.getBatchFinished().getIsCheckpointed());
             case MESSAGE_NOT_SET -> throw new IllegalArgumentException("expected a message of state transfer");
         };
     }

@@ -32,4 +32,15 @@ public sealed interface TransferMessage {
 
     /** One page of the configuration chain. The receiver verifies its signatures. */
     record FoundLinks(ByteString page) implements TransferMessage {}
+
+    /** The sender's vote for a circuit breaker, or a ruling that holds. The receiver verifies its signatures. */
+    record SignedRuling(ByteString bytes) implements TransferMessage {}
+
+    /**
+     * Answers a vote for a circuit breaker: the sender has executed that batch. It counts only with equal claims of others.
+     *
+     * @param breakers how many have opened with the batch
+     * @param isCheckpointed whether a stable checkpoint covers the batch. The sender may then not know that number
+     */
+    record BatchFinished(long sequence, int breakers, boolean isCheckpointed) implements TransferMessage {}
 }

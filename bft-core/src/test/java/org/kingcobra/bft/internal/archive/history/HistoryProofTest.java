@@ -74,6 +74,7 @@ class HistoryProofTest {
                                         replaced(step.batch().envelopes().get(0), from, to))),
                                 step.root(),
                                 step.leafCount(),
+                                step.breakers(),
                                 step.decision(),
                                 step.after()))
                         .toList(),
@@ -143,8 +144,9 @@ class HistoryProofTest {
                 tokens,
                 Digest.ZERO,
                 0,
+                List.of(),
                 Optional.of(MadeHistory.certificate(Membership.BOOTSTRAP, SignedKind.ACCEPT, 1, tokens.digest())),
-                TRUE.start().next(tokens, Digest.ZERO, 0));
+                TRUE.start().next(tokens, Digest.ZERO, 0, List.of()));
         HistoryFolder folder = HistoryFolder.in(temporary, MadeHistory.ID, Membership.BOOTSTRAP);
         Files.createDirectory(folder.path());
         folder.write(

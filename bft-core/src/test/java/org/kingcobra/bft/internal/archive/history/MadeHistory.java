@@ -128,9 +128,14 @@ final class MadeHistory {
                     : new RequestedOperation(1, ByteString.copyFromUtf8(i == 5 ? fifth : "command " + i));
             Batch batch = Batch.of(
                     List.of(new EnvelopeSigner(ID, Identities.wellKnown("alice")).sign(i, i, List.of(request))));
-            point = point.next(batch, Digest.ZERO, 1);
+            point = point.next(batch, Digest.ZERO, 1, List.of());
             steps.add(new BatchRange.Step(
-                    batch, Digest.ZERO, 1, Optional.of(certificate(SignedKind.ACCEPT, i, batch.digest())), point));
+                    batch,
+                    Digest.ZERO,
+                    1,
+                    List.of(),
+                    Optional.of(certificate(SignedKind.ACCEPT, i, batch.digest())),
+                    point));
         }
         return new BatchRange(ChainPoint.startOf(BOOTSTRAPPED), steps, Optional.empty(), false);
     }

@@ -7,6 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Durability;
@@ -21,6 +24,7 @@ import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.HandlerObserver;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
@@ -37,10 +41,12 @@ import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.testing.TestStorage;
 
 /**
@@ -54,6 +60,7 @@ final class InMemoryGroup {
             .withBatchesUpTo(4, 1 << 16)
             .withPendingEnvelopesMax(64)
             .withTimersMicros(500_000, 50_000, 200_000);
+    static final Identity AUTHORITY = Identities.wellKnown("authority");
     private static final TransferSettings TRANSFER = new TransferSettings(64, 100_000, 2);
     private static final int TAG = Mount.FIRST_TAG;
     private static final ByteString LONG = ByteString.copyFromUtf8("long");
@@ -93,8 +100,10 @@ final class InMemoryGroup {
                 .toList();
         genesis = new Genesis(
                 ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]),
-                replicas.stream().map(Identity::id).toList());
-        membership = new Membership(genesis.groupId(), 0, genesis.replicas(), Ed25519.fastest());
+                replicas.stream().map(Identity::id).toList(),
+                List.of(AUTHORITY.id()),
+                1);
+        membership = Membership.first(ConfigurationChain.of(genesis), Ed25519.fastest());
         check = new EnvelopeCheck(genesis.groupId(), Ed25519.fastest());
         for (int number = 0; number < size; number++) {
             nodes.add(new Node(number));
@@ -132,8 +141,17 @@ final class InMemoryGroup {
             };
         });
         ExecutionLimits rules = new ExecutionLimits(settings.window(), settings.checkpointInterval());
-        return at.customize.apply(
-                new BatchExecutor(genesis, check, List.of(counter), rules.withStoredBytesMax(1 << 30)));
+        return at.customize.apply(new BatchExecutor(genesis, check, List.of(counter), rules.withStoredBytesMax(1 << 30))
+                .observedBy(new HandlerObserver() {
+                    @Override
+                    public void entered(Optional<Breaker> run, Supplier<String> description) {
+                        if (run.filter(at.exceedsLimit).isPresent()
+                                && at.node().breakers().limitFactor(run.get()) == 1) {
+                            at.node().giveUp(run.get());
+                            throw new OutOfMemoryError();
+                        }
+                    }
+                }));
     }
 
     /** A client sends this number of operations to all running replicas, each in its own envelope. */
@@ -189,7 +207,7 @@ final class InMemoryGroup {
             isBusy = !todo.isEmpty();
             while (!todo.isEmpty()) {
                 todo.remove().run();
-                nodes.forEach(replica -> replica.node.ifPresent(node -> node.settle(nowMicros)));
+                nodes.forEach(replica -> replica.guarded(node -> node.settle(nowMicros)));
             }
             for (Node replica : nodes) {
                 isBusy |= replica.syncIfAsked();
@@ -220,7 +238,7 @@ final class InMemoryGroup {
                 todo.add(onTheirWay.remove().what());
             }
             for (Node replica : nodes) {
-                replica.node.filter(node -> node.nextWakeMicros() <= nowMicros).ifPresent(node -> node.tick(nowMicros));
+                var unused = replica.worksOn();
             }
             settle();
         }
@@ -245,6 +263,13 @@ final class InMemoryGroup {
 
         UnaryOperator<BatchExecutor> customize = UnaryOperator.identity();
         boolean miscounts;
+
+        /** The runs of the handler that exceed the limit here. */
+        Predicate<Breaker> exceedsLimit = run -> false;
+
+        boolean reportsSlowBatches;
+        boolean trustsPeers;
+        ByteString breakersFile = ByteString.EMPTY;
         boolean isDiskHung;
         long syncMicros;
         boolean historyFailsAtCheckpoint;
@@ -262,7 +287,7 @@ final class InMemoryGroup {
             boolean isDue = node.filter(running -> running.nextWakeMicros() <= nowMicros)
                     .isPresent();
             if (isDue) {
-                node().tick(nowMicros);
+                guarded(running -> running.tick(nowMicros));
             }
             return isDue;
         }
@@ -326,7 +351,7 @@ final class InMemoryGroup {
             asked = Optional.empty();
             position.ifPresent(upTo -> {
                 disk.sync();
-                node.ifPresent(running -> running.synced(upTo, syncMicros, nowMicros));
+                guarded(running -> running.synced(upTo, syncMicros, nowMicros));
             });
             return position.isPresent();
         }
@@ -339,14 +364,46 @@ final class InMemoryGroup {
         public void send(int to, Message message) {
             sent.add(message);
             if (isHeard(to)) {
-                arrives(() -> nodes.get(to).node.ifPresent(other -> other.receive(number, message, nowMicros)));
+                arrives(() -> nodes.get(to).guarded(other -> other.receive(number, message, nowMicros)));
             }
         }
 
         @Override
         public void send(int to, TransferMessage message) {
             if (isHeard(to)) {
-                arrives(() -> nodes.get(to).node.ifPresent(other -> other.receive(number, message, nowMicros)));
+                arrives(() -> nodes.get(to).guarded(other -> other.receive(number, message, nowMicros)));
+            }
+        }
+
+        @Override
+        public ByteString readBreakers() {
+            return breakersFile;
+        }
+
+        @Override
+        public void storeBreakers(ByteString file) {
+            breakersFile = file;
+        }
+
+        @Override
+        public boolean trustsPeers() {
+            return trustsPeers;
+        }
+
+        @Override
+        public boolean wasBatchSlow() {
+            return reportsSlowBatches;
+        }
+
+        /** Runs a step as a shell does, which ends the process after a handler was given up, and restarts a stale replica. */
+        void guarded(Consumer<ReplicaNode> step) {
+            try {
+                node.ifPresent(step);
+            } catch (OutOfMemoryError givenUp) {
+                crash(100);
+            } catch (StaleExecutionException stale) {
+                crash(100);
+                todo.add(() -> start(Durability.DURABLE));
             }
         }
 

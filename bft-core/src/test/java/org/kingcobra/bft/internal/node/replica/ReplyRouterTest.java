@@ -94,6 +94,7 @@ class ReplyRouterTest {
                 work,
                 0,
                 Map.of(),
+                List.of(),
                 List.of());
         router.onExecuted(
                 new DecidedBatch(sequence, List.of(envelope), List.of(digest)),

@@ -1,0 +1,211 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.status.Breaker;
+
+/** What an open breaker does to each kind of handler, and what lifts it. */
+class CircuitBreakerTest {
+    private static final Identity REPLICA = Identities.wellKnown("replica");
+    private static final Identity AUTHORITY = Identities.wellKnown("authority");
+    private static final Identity ALICE = Identities.wellKnown("alice");
+    private static final Identity BOB = Identities.wellKnown("bob");
+    private static final Genesis GENESIS =
+            new Genesis(Digest.ZERO.bytes(), List.of(REPLICA.id()), List.of(AUTHORITY.id()), 1);
+    private static final long SECOND = 1_000_000;
+
+    record PlanLoan() implements Command<Answer.Done> {}
+
+    record Forecast() implements Query<Integer> {}
+
+    record Remind() {}
+
+    record Planned() {}
+
+    private final List<String> ran = new ArrayList<>();
+    private final BatchExecutor executor = newExecutor();
+    private long operation;
+    private BatchOutcome last = new BatchOutcome(0, Digest.ZERO, List.of(), new MerkleTree(List.of()));
+
+    private BatchExecutor newExecutor() {
+        Mount loans = Services.mount("loans", service -> {
+            service.event(Planned.class);
+            service.action(PlanLoan.class, (plan, call) -> {
+                call.at(Instant.EPOCH, new Remind());
+                call.broadcast(new Planned());
+            });
+            service.query(Forecast.class, forecast -> 1);
+            service.timer(Remind.class, (remind, call) -> ran.add("timer"));
+            service.on(Planned.class, (planned, call) -> ran.add("listener"));
+            service.since(2).query(Forecast.class, forecast -> 2);
+            return service;
+        });
+        return BatchExecutor.upgradable(
+                GENESIS,
+                new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()),
+                List.of(loans),
+                ExecutionLimits.SEQUENTIAL,
+                Ed25519.fastest());
+    }
+
+    private Reply run(Identity sender, int tag, ByteString payload, Breaker... opening) {
+        operation++;
+        ByteString envelope = new EnvelopeSigner(GENESIS.groupId(), sender)
+                .sign(operation, operation, List.of(new RequestedOperation(tag, payload)));
+        List<Reply> replies = new ArrayList<>();
+        last = executor.apply(
+                new DecidedBatch(
+                        executor.sequence() + 1, List.of(envelope), List.of(Digest.of(envelope)), List.of(opening)),
+                (id, request, reply) -> replies.add(reply));
+        return replies.get(0);
+    }
+
+    private Reply plan(Identity client, Breaker... opening) {
+        return run(client, NamedRequest.TAG, NamedRequest.payloadOf(new PlanLoan()), opening);
+    }
+
+    private Reply forecast(Identity client) {
+        return executor.read(client.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast()));
+    }
+
+    private Breaker breaker(String handler) {
+        return new Breaker(executor.sequence() + 1, "loans", handler, Optional.of(ALICE.id()));
+    }
+
+    private void startWithVersion(int version) {
+        assertTrue(run(REPLICA, CoreCommands.TAG, executor.announcementUpTo(tag -> version))
+                .isDone());
+    }
+
+    private void passTimeTo(long seconds, Breaker... opening) {
+        assertTrue(run(REPLICA, CoreCommands.TAG, CoreCommands.clockReading(seconds * SECOND), opening)
+                .isDone());
+    }
+
+    private void lift(long batch) {
+        ByteString change = new ChangeSetting(Breaker.LIFT_SETTING, "" + batch).requestTo("host");
+        assertEquals("DONE", run(AUTHORITY, NamedRequest.TAG, change).statusName());
+    }
+
+    @Test
+    void aCommandFailsForItsClientAloneUntilTheNextVersion() {
+        startWithVersion(1);
+
+        assertTrue(plan(ALICE, breaker("PlanLoan")).is(CoreStatus.CIRCUIT_BREAKER_OPEN));
+        assertTrue(plan(ALICE).is(CoreStatus.CIRCUIT_BREAKER_OPEN));
+        assertTrue(plan(BOB).isDone());
+        assertTrue(forecast(ALICE).isDone());
+        startWithVersion(2);
+
+        assertTrue(plan(ALICE).isDone());
+        assertEquals(List.of(), executor.breakers());
+    }
+
+    @Test
+    void aBreakerForAllClientsCoversFastReadsToo() {
+        startWithVersion(1);
+
+        plan(BOB, breaker("Forecast").forAllClients());
+
+        assertTrue(forecast(BOB).is(CoreStatus.CIRCUIT_BREAKER_OPEN));
+    }
+
+    @Test
+    void aListenerFailsTheCommandThatItHears() {
+        startWithVersion(1);
+
+        assertTrue(plan(ALICE, breaker("listener Planned")).is(CoreStatus.CIRCUIT_BREAKER_OPEN));
+        passTimeTo(1);
+
+        assertEquals(List.of(), ran);
+    }
+
+    @Test
+    void aTimerIsKeptAndFiresAfterTheAuthorityHasLiftedItsBreaker() {
+        startWithVersion(1);
+        plan(ALICE);
+        Breaker open = breaker("timer Remind");
+        passTimeTo(1, open);
+        passTimeTo(5);
+        assertEquals(List.of("listener"), ran);
+
+        lift(open.batch());
+        passTimeTo(20);
+
+        assertEquals(List.of("listener", "timer"), ran);
+    }
+
+    @Test
+    void aDeclinedQueryRunsOnlyInABatch() {
+        startWithVersion(1);
+        executor.decline(() -> List.of(new Breaker(0, "loans", "Forecast", Optional.of(ALICE.id()))));
+
+        assertEquals(BatchExecutor.DECLINED, forecast(BOB));
+        assertTrue(run(BOB, NamedRequest.TAG, NamedRequest.payloadOf(new Forecast()))
+                .isDone());
+    }
+
+    @Test
+    void aRestoredStateAndASuccessorGroupKeepTheBreaker() throws Exception {
+        startWithVersion(1);
+        plan(ALICE, breaker("PlanLoan"));
+        BatchExecutor restored = newExecutor();
+        BatchExecutor successor = newExecutor();
+
+        restored.restore(executor.snapshot());
+        successor.restore(executor.handOver(GENESIS, ExecutionLimits.SEQUENTIAL, 100, SECOND));
+
+        assertEquals(1, restored.breakers().size());
+        assertEquals(restored.breakers(), successor.breakers());
+    }
+
+    @Test
+    void aReplyWithoutTheBreakerConvictsNobodyButALaterFalseOneDoes() {
+        startWithVersion(1);
+        plan(BOB, breaker("PlanLoan"));
+        assertFalse(executor.wouldConvict(accusationOfAnotherHead()));
+
+        int logBatches = 2 * ExecutionLimits.SEQUENTIAL.checkpointInterval() + ExecutionLimits.SEQUENTIAL.window();
+        for (int batch = 1; batch < logBatches; batch++) {
+            executor.apply(new DecidedBatch(executor.sequence() + 1, List.of()));
+        }
+        plan(BOB);
+
+        assertTrue(executor.wouldConvict(accusationOfAnotherHead()));
+    }
+
+    private ByteString accusationOfAnotherHead() {
+        assertNotEquals(Digest.ZERO, last.chainHead());
+        BatchOutcome other = new BatchOutcome(last.sequence(), Digest.ZERO, last.leaves(), last.tree());
+        ByteString attestation = SignedReplies.attestation(GENESIS, 0, other);
+        return CoreCommands.accuseOfReply(
+                SignedReplies.reply(other, 0, attestation, SignedReplies.sign(REPLICA, attestation)), 0);
+    }
+}

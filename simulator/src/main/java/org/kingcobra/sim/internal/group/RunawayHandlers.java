@@ -1,0 +1,270 @@
+package org.kingcobra.sim.internal.group;
+
+import static org.kingcobra.sim.check.InvariantId.BREAKERS_ARE_AGREED;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import com.google.protobuf.ByteString;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.kingcobra.bft.internal.archive.backup.BreakerPoll;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
+import org.kingcobra.bft.internal.node.replica.ReplicaNode;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
+import org.kingcobra.bft.internal.util.wire.BackupRequest;
+import org.kingcobra.bft.internal.util.wire.BackupResponse;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.Breaker;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.event.Observer;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.Mark;
+
+/**
+ * Lets some runs of a handler exceed their limit, and checks {@code breakers-are-agreed}.
+ *
+ * <p>An <i>endless</i> run exceeds every limit. A <i>borderline</i> run exceeds the first limit at random, also in a replay. The
+ * replica then votes, ends its process, and starts again. A Byzantine replica finishes every run, and tells each voter that it has
+ * voted too, has voted otherwise, has finished, or several of these. The authority rules when voters have waited for long, and only
+ * if the premise of its command is true.
+ */
+final class RunawayHandlers implements Observer {
+    private static final int RUNAWAYS_MAX = 3;
+    private static final int ONE_IN_RUNS = 10;
+
+    /** The authority looks at the group once in this many leader timeouts. */
+    private static final int POLL_TIMEOUTS = 4;
+
+    private enum Kind {
+        HARMLESS,
+        BORDERLINE,
+        ENDLESS
+    }
+
+    /** Ends a handler as a full heap does. The replica has stored its vote when this reaches the simulator. */
+    static final class Exceeded extends OutOfMemoryError {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final SimGroup group;
+    private final RandomStream random;
+    private final Map<Breaker, Kind> kinds = new HashMap<>(); // never iterated
+
+    /** Whether each replica's latest try of a borderline run has exceeded the first limit. */
+    private final Table<Integer, Breaker, Boolean> wasSlow = HashBasedTable.create(); // never iterated
+
+    /** The replicas that have ever lost their file of votes. They count among the faulty ones if they then act otherwise. */
+    private final BitSet forgetful = new BitSet();
+
+    /** The breakers of each batch that an honest replica has answered. */
+    private final Map<Long, List<Breaker>> answered = new TreeMap<>();
+
+    private Function<ClientId, Identity> authorityKeys = key -> {
+        throw new IllegalStateException("the run has not begun");
+    };
+    private Optional<Ruling> polled = Optional.empty();
+    private int runawaysLeft;
+
+    RunawayHandlers(SimGroup group) {
+        this.group = group;
+        this.random = group.random("runaway handlers");
+    }
+
+    /** Where a crash loses votes, the restarts of all replicas would exceed the fault budget on any full disk. */
+    void start(Function<ClientId, Identity> holders) {
+        if (group.workload().hasRunawayHandlers() && !group.deployment().forgets()) {
+            authorityKeys = holders;
+            runawaysLeft = RUNAWAYS_MAX;
+            group.observe(this);
+            pollLater();
+        }
+    }
+
+    /** A replica begins a handler. Returns whether that takes nearly as long as the limit. */
+    boolean enter(int replicaId, ReplicaNode node, Breaker run) {
+        if (kinds.isEmpty() && runawaysLeft == 0) {
+            return false;
+        }
+        Kind kind = group.isByzantine(replicaId) ? Kind.HARMLESS : kinds.computeIfAbsent(run, this::draw);
+        double factor = node.breakers().limitFactor(run);
+        if (kind == Kind.ENDLESS && factor == 0) {
+            group.violate(BREAKERS_ARE_AGREED, replicaId, "it runs an endless handler without a limit: " + run);
+        } else if (kind == Kind.ENDLESS || (kind == Kind.BORDERLINE && factor == 1 && isSlow(replicaId, node, run))) {
+            throw new Exceeded();
+        }
+        return kind == Kind.BORDERLINE;
+    }
+
+    private Kind draw(Breaker run) {
+        if (runawaysLeft == 0 || answered.containsKey(run.batch()) || random.below(ONE_IN_RUNS) > 0) {
+            return Kind.HARMLESS;
+        }
+        runawaysLeft--;
+        return run.batch() == 0 || random.below(2) == 0 ? Kind.ENDLESS : Kind.BORDERLINE;
+    }
+
+    /** A replica whose vote does not count is always slow. If it finished, it would be a faulty one until it heard of the breaker. */
+    private boolean isSlow(int replicaId, ReplicaNode node, Breaker run) {
+        Boolean before = wasSlow.get(replicaId, run);
+        boolean isSlow = before != null && forgetful.get(replicaId)
+                ? before
+                : !node.executor().configurationAt(run.batch()).votes(replicaId) || random.below(3) > 0;
+        wasSlow.put(replicaId, run, isSlow);
+        return isSlow;
+    }
+
+    /** The replica has given a handler up. Its supervisor starts it again. */
+    void restart(int replicaId) {
+        group.reach(Mark.HANDLER_GIVEN_UP);
+        group.crash(replicaId);
+        group.after(
+                random.exponential(group.settings().leaderTimeoutMicros() / 2),
+                () -> group.restart(replicaId, DiskOutcome.KILLED));
+    }
+
+    @Override
+    public void on(SimEvent event) {
+        if (event instanceof SimEvent.Healed) {
+            runawaysLeft = 0;
+        } else if (event instanceof SimEvent.Executed executed && !group.isByzantine(executed.replicaId())) {
+            compare(executed);
+        } else if (event instanceof SimEvent.Sent sent
+                && sent.message() instanceof SimMessage.Transfer transfer
+                && transfer.message() instanceof TransferMessage.SignedRuling ruling
+                && group.isByzantine(sent.to())
+                && !group.isByzantine(sent.from())) {
+            Ruling.Signed.decode(ruling.bytes())
+                    .filter(signed -> signed.signatures().size() == 1)
+                    .ifPresent(vote -> mislead(sent.to(), sent.from(), vote.ruling()));
+        }
+    }
+
+    /** The replica's disk no longer has its file of votes. */
+    void forgets(int replicaId) {
+        forgetful.set(replicaId);
+    }
+
+    private void compare(SimEvent.Executed executed) {
+        List<Breaker> own = executed.execution().breakers();
+        List<Breaker> first = answered.putIfAbsent(executed.sequence(), own);
+        if (first != null && !first.equals(own)) {
+            group.violate(
+                    BREAKERS_ARE_AGREED,
+                    executed.replicaId(),
+                    "it answers batch " + executed.sequence() + " with the breakers " + own
+                            + ", and another correct replica has answered it with " + first);
+        } else if (!own.isEmpty()) {
+            group.reach(Mark.BREAKER_OPENED);
+        }
+    }
+
+    /** Each faulty replica picks its answers once for each voter and round, so that some voters never get its vote. */
+    private void mislead(int faulty, int voter, Ruling vote) {
+        RandomStream choice = group.random("mislead " + faulty + " " + voter + " " + vote.batch() + " " + vote.round());
+        Identity key = group.identities().replica(faulty);
+        if (choice.below(2) == 0) {
+            sendLater(
+                    faulty, voter, new TransferMessage.BatchFinished(vote.batch(), vote.round(), choice.below(4) == 0));
+        }
+        if (choice.below(4) == 0) {
+            Ruling other = vote.with(vote.breaker().map(Breaker::forAllClients));
+            sendLater(
+                    faulty,
+                    voter,
+                    new TransferMessage.SignedRuling(other.signedBy(key).encode()));
+        }
+        if (choice.below(2) == 0) {
+            sendLater(
+                    faulty,
+                    voter,
+                    new TransferMessage.SignedRuling(vote.signedBy(key).encode()));
+        }
+    }
+
+    private void sendLater(int from, int to, TransferMessage message) {
+        group.after(
+                random.exponential(group.settings().statusMicros() / 4),
+                () -> group.send(from, to, new SimMessage.Transfer(message)));
+    }
+
+    private void pollLater() {
+        group.after(POLL_TIMEOUTS * group.settings().leaderTimeoutMicros(), () -> {
+            poll();
+            pollLater();
+        });
+    }
+
+    /** The authority rules on a round that it has seen twice in a row. */
+    private void poll() {
+        Map<Integer, BackupResponse> responses = new TreeMap<>();
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            int asked = replicaId;
+            if (!group.isByzantine(asked) && isWaiting(asked)) {
+                ask(asked, BackupRequest.newBuilder().setConfiguration(0)).ifPresent(own -> responses.put(asked, own));
+            }
+        }
+        Optional<BreakerPoll> poll = responses.keySet().stream()
+                .map(replicaId -> group.replica(replicaId).executor())
+                .flatMap(Optional::stream)
+                .map(BatchExecutor::configuration)
+                .flatMap(voters -> BreakerPoll.of(voters, responses).stream())
+                .findFirst();
+        poll.filter(seen -> polled.equals(Optional.of(seen.round())))
+                .ifPresent(seen -> rulingOf(seen).ifPresent(ruling -> approve(ruling, seen.group())));
+        polled = poll.map(BreakerPoll::round);
+    }
+
+    private boolean isWaiting(int replicaId) {
+        return !group.replica(replicaId).isCrashed()
+                && group.replica(replicaId).node().breakers().vote().isPresent();
+    }
+
+    /** Empty while neither premise is certain: no correct replica will answer the batch, or no unanimous vote can form. */
+    private Optional<Ruling> rulingOf(BreakerPoll poll) {
+        List<Integer> silent = poll.group().voters().stream()
+                .filter(voter -> !group.isByzantine(voter) && !poll.votes().containsKey(voter))
+                .toList();
+        boolean isSplit = poll.votes().values().stream().distinct().count() > 1;
+        if (answered.containsKey(poll.round().batch())) {
+            return answered.get(poll.round().batch()).isEmpty() ? Optional.of(poll.round()) : Optional.empty();
+        } else if (isSplit && silent.isEmpty()) {
+            return poll.breaker().or(() -> Optional.of(poll.round()));
+        }
+        return poll.breaker()
+                .filter(ruling -> silent.isEmpty() || kinds.get(ruling.breaker().orElseThrow()) == Kind.ENDLESS);
+    }
+
+    private void approve(Ruling ruling, Configuration signers) {
+        Authority authority = signers.authority().orElseThrow();
+        group.reach(Mark.BREAKER_RULED);
+        for (ClientId key : authority.keys().subList(0, authority.threshold())) {
+            ByteString approval = ruling.signedBy(authorityKeys.apply(key)).encode();
+            for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+                var unused = ask(replicaId, BackupRequest.newBuilder().setApproval(approval));
+            }
+        }
+    }
+
+    private Optional<BackupResponse> ask(int replicaId, BackupRequest.Builder request) {
+        SimReplica replica = group.replica(replicaId);
+        BackupResponse[] response = {null};
+        if (replica.hears()) {
+            group.guard(
+                    replicaId,
+                    replica,
+                    () -> response[0] = replica.answerBackup(request.build()).build());
+        }
+        return Optional.ofNullable(response[0]);
+    }
+}
