@@ -43,8 +43,8 @@ public enum CoreStatus implements Status {
     STALE_CLOCK_READING(9),
     /**
      * The service threw an unexpected exception. The result contains the exception's class name, or
-     * {@code java.lang.Error} for any error. The message and stack trace are in the replicas' logs. Running out of
-     * memory or failing to load a class stops the replica instead of producing this status.
+     * {@code java.lang.Error} for any error. The message and stack trace are in the replicas' logs. Failing to load a
+     * class stops the replica instead. A handler that hangs or runs out of memory ends with {@link #CIRCUIT_BREAKER_OPEN}.
      *
      * <p>The command is rolled back, unless the service is a {@link StateMachine}. A state machine keeps its changes,
      * and {@link Reply#effective()} is then {@code true}.

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.metrics;
 
+import org.kingcobra.bft.status.BreakerStatus;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -89,6 +90,12 @@ public final class ReplicaMeters implements MeterBinder {
             private final Set<String> parties = ConcurrentHashMap.newKeySet();
             private final Set<String> shares = ConcurrentHashMap.newKeySet();
             private final FaultRecordMeters faults = new FaultRecordMeters(registry, tags);
+            private final BreakerMeters breakers = new BreakerMeters(registry, tags);
+
+            @Override
+            public void breakersKnown(BreakerStatus status) {
+                breakers.update(status);
+            }
 
             @Override
             public void faultRecordKnown(FaultRecord record) {

@@ -72,6 +72,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param roundTrips to each peer that answers it, by replica id: the least of the last eight samples
      * @param threadTime see {@link ReplicaMetrics#threadTime}; empty unless a key of the authority or of a replica has asked
      * @param catchUp its progress; empty unless it is catching up
+     * @param breakers its circuit breakers; none unless the group serves the key that has asked
      */
     public record SelfReport(
             long sequence,
@@ -91,7 +92,8 @@ public record GroupStatus(List<MemberStatus> replicas) {
             SortedMap<Integer, Duration> roundTrips,
             Map<String, Duration> threadTime,
             Split.Trace trace,
-            Optional<CatchUpProgress> catchUp) {
+            Optional<CatchUpProgress> catchUp,
+ BreakerStatus breakers) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             distrustedPeers = List.copyOf(distrustedPeers);
@@ -160,6 +162,17 @@ public record GroupStatus(List<MemberStatus> replicas) {
         return byHistory.values().stream()
                 .flatMap(reports -> Split.among(reports, size()).stream())
                 .findFirst();
+    }
+
+    /** The open circuit breakers that more than f voters, and so a correct one, report. */
+    public List<Breaker> openBreakers() {
+        List<Breaker> reported = voters().flatMap(voter -> voter.report().stream())
+                .flatMap(report -> report.breakers().open().stream().distinct())
+                .toList();
+        return reported.stream()
+                .distinct()
+                .filter(breaker -> Collections.frequency(reported, breaker) > size().f())
+                .toList();
     }
 
     /** Whether the replica with this id counts towards quorums. */

@@ -52,6 +52,9 @@ public interface ReplicaMetrics {
     /** How long this replica's thread has worked for each party since its start, by the party's name. */
     Map<String, Duration> threadTime();
 
+    /** Its circuit breakers, at most about a second ago. */
+    BreakerStatus breakers();
+
     /** Adds a listener, which cannot be removed. Phases and requests are measured only if there is a listener. */
     void listen(MetricsListener listener);
 
@@ -68,7 +71,7 @@ public interface ReplicaMetrics {
         SLOW_DISK,
         /**
          * For a minute, its thread has not finished a turn, executed a batch, or read or written a file. While it installs a
-         * snapshot, that time is ten minutes.
+         * snapshot, that time is ten minutes. A handler that is still within its limit of time does not count.
          */
         STUCK,
         /** Its thread has not finished a turn for five seconds, and does not install a snapshot. */
@@ -84,6 +87,11 @@ public interface ReplicaMetrics {
          * Only replicas on the network compare results between checkpoints.
          */
         SPLIT,
+        /**
+         * It has voted for a circuit breaker, and does not execute that batch until all voters agree, f+1 have finished the batch,
+         * or the authority decides.
+         */
+        AWAITING_BREAKER,
         /** It has not heard from a quorum for five seconds. */
         NO_QUORUM,
         /** It lacks batches that f+1 replicas had executed five seconds ago, or pages or files that its disk has lost. */
@@ -220,5 +228,8 @@ public interface ReplicaMetrics {
 
         /** Announces the replicas and their convictions, at first and after each change of this replica's record. */
         default void faultRecordKnown(FaultRecord record) {}
+
+        /** Announces the {@link #breakers}, at first and after each change. */
+        default void breakersKnown(BreakerStatus status) {}
     }
 }

@@ -36,8 +36,13 @@ final class ReplicaSection {
                 "Replicas",
                 lead(),
                 Html.of(
-                        "{}<div class='replicas' id='replica-list'>{}</div>{}",
+                        "{}{}<div class='replicas' id='replica-list'>{}</div>{}",
                         record.flatMap(FaultRecord::advice).map(text -> Html.of("<p class='todo'>{}</p>", text)),
+                        status.stream().flatMap(reports -> reports.openBreakers().stream())
+                                .map(breaker -> Html.of(
+                                        "<p class='todo'>A circuit breaker has stopped the handler {}. To lift it, {}.</p>",
+                                        breaker.describe(),
+                                        breaker.remedy())),
                         keys.entrySet().stream().map(each -> card(each.getKey(), each.getValue())),
                         activity));
     }

@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import org.kingcobra.bft.status.BreakerStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -242,8 +243,7 @@ class ConsolePageTest {
                                 new TreeMap<>(Map.of("shop", new Usage(id == 0 ? 0 : 2_048, 1 << 20))),
                                 new TreeMap<>(),
                                 Map.of(),
-                                Split.Trace.NONE,
-                                Optional.empty())),
+                                Split.Trace.NONE, Optional.empty(), BreakerStatus.NONE)),
                         ""))
                 .toList());
     }

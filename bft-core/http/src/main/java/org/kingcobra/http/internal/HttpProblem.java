@@ -131,7 +131,7 @@ public final class HttpProblem extends Exception {
         } else if (reply.is(CoreStatus.UNKNOWN_REQUEST)) {
             return HttpResponseStatus.NOT_IMPLEMENTED;
         }
-        return reply.effective() || reply.is(CoreStatus.SERVICE_FAILED)
+        return reply.effective() || reply.is(CoreStatus.SERVICE_FAILED) || reply.is(CoreStatus.CIRCUIT_BREAKER_OPEN)
                 ? HttpResponseStatus.INTERNAL_SERVER_ERROR
                 : HttpResponseStatus.CONFLICT;
     }

@@ -107,6 +107,12 @@ public final class HandlerWatchdog implements HandlerObserver {
 
     private static final Running GIVEN_UP = new Running(Optional.empty(), () -> "", new Thread(() -> {}));
 
+    /** A handler's objects may outlast its error, in a field of its service. Storing the vote then needs a few free heap regions. */
+    private static final AtomicReference<byte @Nullable []> RESERVE = new AtomicReference<>();
+
+    private static final int RESERVE_BYTES =
+            (int) Math.min(64 << 20, Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 512));
+
     private final String subject;
     private final Limit limit;
     private final Owner owner;
@@ -116,6 +122,8 @@ public final class HandlerWatchdog implements HandlerObserver {
     private @Nullable Running seen;
     private long seconds;
     private long seenCpuNanos;
+    private long limitedSeconds;
+    private volatile boolean isStopped;
 
     /** @param subject names the owner in the log, such as "replica 2" */
     public HandlerWatchdog(String subject, Limit limit, Owner owner) {
@@ -149,6 +157,7 @@ public final class HandlerWatchdog implements HandlerObserver {
 
     @Override
     public void exhaustedHeap() {
+        RESERVE.set(null);
         Optional.ofNullable(running.get()).ifPresent(now -> giveUp(now, "has exhausted the heap"));
     }
 
@@ -160,7 +169,7 @@ public final class HandlerWatchdog implements HandlerObserver {
     }
 
     private void giveUp(Running now, String symptom) {
-        if (now.run().filter(run -> owner.limitFactor(run) > 0).isPresent() && running.compareAndSet(now, GIVEN_UP)) {
+        if (!isStopped && now.run().filter(run -> owner.limitFactor(run) > 0).isPresent() && running.compareAndSet(now, GIVEN_UP)) {
             owner.giveUp(now.run().orElseThrow(), symptom);
         }
     }
@@ -171,6 +180,11 @@ public final class HandlerWatchdog implements HandlerObserver {
         return running.get() == GIVEN_UP;
     }
 
+    /** For the check that runs on its thread: grows while a handler runs that it will give up. No probe should end that wait. */
+    long limitedSeconds() {
+        return limitedSeconds;
+    }
+
     /** Whether a batch of this duration may exceed the limit in a replay, where its code is not compiled yet. */
     boolean isSlow(long micros) {
         return micros >= TimeUnit.SECONDS.toMicros(limit.seconds()) / 10;
@@ -178,13 +192,16 @@ public final class HandlerWatchdog implements HandlerObserver {
 
     /** Starts its thread, which runs until {@link #stop}. That thread also runs the given check once a second. */
     public synchronized void start(Runnable check) {
+        RESERVE.updateAndGet(kept -> kept == null ? new byte[RESERVE_BYTES] : kept);
         timer = Executors.newSingleThreadScheduledExecutor(
                 ClientWorkers.named("watchdog-" + subject.replace(' ', '-')));
         var unused = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(this::onSecond), 1, 1, TimeUnit.SECONDS);
         var unusedCheck = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(check), 1, 1, TimeUnit.SECONDS);
     }
 
+    /** It gives up no handler afterwards, because the owner's files may belong to a later start. */
     public synchronized void stop() {
+        isStopped = true;
         if (timer != null) {
             ClientWorkers.end(timer);
         }
@@ -212,6 +229,7 @@ public final class HandlerWatchdog implements HandlerObserver {
         }
         double allowed = limit.seconds() * now.run().map(owner::limitFactor).orElse(0.0);
         double cpuSeconds = 1 + (limit.cpuNanos().applyAsLong(now.thread()) - seenCpuNanos) / 1e9 * limit.sharers();
+        limitedSeconds += allowed > 0 ? 1 : 0;
         if (allowed > 0 && seconds >= allowed && (cpuSeconds >= allowed || seconds >= WAITING_FACTOR * allowed)) {
             giveUp(now, "has run for " + seconds + " s");
         }

@@ -85,6 +85,8 @@ final class HealthLog {
             case SPLIT ->
                 ": its results or its state differ from those of too many peers. A service is not deterministic,"
                         + " or its code differs. Leave it running, and follow " + Split.PAGE;
+            case AWAITING_BREAKER ->
+                ": it needs the votes of all voters. If this persists, run 'kingcobra govern breaker'";
             case NO_QUORUM -> ": too few voters are reachable. If this persists, run 'kingcobra status'";
             case LAGGING -> ": it is catching up with its peers. If this persists, check its CPU, disk and links";
             case NOT_VOTING ->

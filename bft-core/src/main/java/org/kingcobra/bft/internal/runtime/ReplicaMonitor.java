@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
+import org.kingcobra.bft.status.BreakerStatus;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
@@ -107,6 +109,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile Map<String, ShareForecast> shares = Map.of();
     private volatile Map<String, Duration> threadTime = Map.of();
     private volatile FaultRecord faultRecord = new FaultRecord(List.of(), List.of(), 0);
+    private volatile BreakerStatus breakers = BreakerStatus.NONE;
     private volatile long readingMicros;
     private volatile long syncBegunMicros = NEVER;
     private volatile long historyBegunMicros = NEVER;
@@ -226,10 +229,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     /**
      * The watchdog's thread calls this once a second, because a blocked loop cannot report on itself.
      *
-     * @param diskAccesses a number that changes whenever the loop reads or writes a file
+     * @param activity a number that grows whenever the loop reads or writes a file, and while a handler is within its limit
      */
-    void watch(long diskAccesses) {
-        long work = diskAccesses + count(Count.BATCHES);
+    void watch(long activity) {
+        long work = activity + count(Count.BATCHES);
         if (work != watchedWork) {
             watchedWork = work;
             progressMicros = clockMicros.getAsLong();
@@ -600,6 +603,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
         follow(node.executor().faultRecord());
+        follow(new BreakerStatus(
+                node.executor().breakers(),
+                node.breakers().vote().flatMap(Ruling::breaker),
+                node.breakers().declinedQueries()));
         unreachable(node.addresses().unreachable());
         fetching(node.isFetchingState(), node.downloadProgress());
         sample(order.membership().voters(), node.executor().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
@@ -624,6 +631,28 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     void unreachable(List<Integer> peers) {
         unreachablePeers = peers;
+    }
+
+    /** Logs each vote once. */
+    void follow(BreakerStatus now) {
+        if (now.equals(breakers)) {
+            return;
+        }
+        if (!now.vote().equals(breakers.vote())) {
+            now.vote()
+                    .ifPresent(vote -> LOG.warn(
+                            "replica {} has voted for a circuit breaker in batch {}, against the handler {}",
+                            replicaId,
+                            vote.batch(),
+                            vote.describe()));
+        }
+        breakers = now;
+        listeners.forEach(listener -> listener.breakersKnown(now));
+    }
+
+    @Override
+    public BreakerStatus breakers() {
+        return breakers;
     }
 
     /** Logs each conviction and each new advice once. */
@@ -679,7 +708,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         List<VoterProgress> sound = heard.stream()
                 .filter(voter -> !convicted.contains(voter))
                 .filter(voter -> voter.levelMicros >= sinceMicros || voter.executed >= groupSequence)
-                .filter(voter -> voter == self ? own == Health.READY : voter.conduct.get(Conduct.PROOF.ordinal()) == 0)
+                .filter(voter -> voter == self ? own == Health.READY && breakers.vote().isEmpty() : voter.conduct.get(Conduct.PROOF.ordinal()) == 0)
                 .toList();
         long spare = (long) size.f() - (size.n() - sound.size());
         // A voter that clients cannot reach still orders, so it uses up a spare fault, but shows no outage.
@@ -694,6 +723,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         set(Level.LAG_BATCHES, Math.max(groupSequence, executed) - executed);
         set(Level.FAULTS_TOLERATED, spare < 0 ? spare : Math.max(0, spare - unreachable));
         sampledMicros = nowMicros;
+        found = breakers.vote().isPresent() ? Health.AWAITING_BREAKER : found;
         found = compareHeads(heard, size) || compareStates(heard, size) ? Health.SPLIT : found;
         found = own == Health.DIVERGED ? own : found;
         health = isOutnumbered ? Health.OTHER_HISTORY : found;
@@ -796,6 +826,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     public void listen(MetricsListener listener) {
         listeners.add(listener);
         listener.faultRecordKnown(faultRecord);
+        listener.breakersKnown(breakers);
         storage.keySet().forEach(listener::storeKnown);
         parties.keySet().forEach(listener::partyKnown);
         shares.keySet().forEach(listener::shareKnown);

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
@@ -35,7 +37,12 @@ public final class ServiceThread {
      * The lock that allows one large stack at a time, so that the replicas of one process do not allocate theirs
      * together.
      */
-    private static final Object LARGE = new Object();
+    private static final ReentrantLock LARGE = new ReentrantLock(true);
+
+    private static final AtomicLong LARGE_TURNS = new AtomicLong();
+
+    /** A holder of the lock that takes longer may never return. The other replicas must still reach that handler, to vote on it. */
+    private static final Duration LARGE_TURN_MAX = Duration.ofSeconds(5);
 
     private final int replica;
     /** The creator's thread group. The engine manages the threads of its own group. */
@@ -100,10 +107,21 @@ public final class ServiceThread {
     }
 
     private static void runOnLargeStack(ThreadGroup group, int replica, Runnable task, int envelopeBytes) {
-        synchronized (LARGE) {
+        boolean isLocked;
+        long turn;
+        do {
+            turn = LARGE_TURNS.get();
+            isLocked = Uninterruptibles.tryLockUninterruptibly(LARGE, LARGE_TURN_MAX);
+        } while (!isLocked && turn != LARGE_TURNS.get());
+        try {
             Thread thread = thread(NetworkDriver.NONE, group, replica, task, envelopeBytes);
             thread.start();
             Uninterruptibles.joinUninterruptibly(thread);
+        } finally {
+            if (isLocked) {
+                LARGE_TURNS.incrementAndGet();
+                LARGE.unlock();
+            }
         }
     }
 

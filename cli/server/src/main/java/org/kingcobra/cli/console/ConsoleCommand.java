@@ -80,7 +80,7 @@ public final class ConsoleCommand extends Subcommand {
                         .orElseGet(Identities::generate));
         try (Client client = Clients.connect(config, identity, options);
                 ConsoleFeed feed = new ConsoleFeed(
-                        client, config, seedKeys, Duration.ofSeconds(timeoutSeconds), showsProposalValues);
+                        client, identity, config, seedKeys, Duration.ofSeconds(timeoutSeconds), showsProposalValues);
                 ConsoleServer server = new ConsoleServer(port, feed)) {
             show("The console is at " + server.url() + " until you press Ctrl-C.");
             return untilInterrupted();

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.console;
 
+import org.kingcobra.bft.model.Identity;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
@@ -64,7 +65,7 @@ final class ConsoleFeed implements AutoCloseable {
     private final OnDemandValue<Duration> probe;
     private final AtomicReference<GroupActivity> activity = new AtomicReference<>(GroupActivity.NONE);
 
-    ConsoleFeed(Client client, GroupConfig config, Set<ClientId> seeds, Duration timeout, boolean showsValues) {
+    ConsoleFeed(Client client, Identity identity, GroupConfig config, Set<ClientId> seeds, Duration timeout, boolean showsValues) {
         this.client = client;
         this.config = config;
         names = ConsoleSnapshot.namesOf(config);
@@ -76,7 +77,7 @@ final class ConsoleFeed implements AutoCloseable {
                         .collect(Collectors.toSet())));
         state = new OnDemandValue<>(
                 () -> withParties(reader.get().read(clock.instant()), showsValues), STATE, clock, readers);
-        status = new OnDemandValue<>(() -> readStatus(timeout), STATUS, clock, readers);
+        status = new OnDemandValue<>(() -> readStatus(identity, timeout), STATUS, clock, readers);
         probe = new OnDemandValue<>(this::measureLatency, STATUS, clock, readers);
     }
 
@@ -89,9 +90,9 @@ final class ConsoleFeed implements AutoCloseable {
     }
 
     /** The reports are dated by the start, because only a replica that is down makes the end late. */
-    private GroupStatus readStatus(Duration timeout) {
+    private GroupStatus readStatus(Identity key, Duration timeout) {
         Instant start = clock.instant();
-        GroupStatus reports = Clients.status(config, timeout);
+        GroupStatus reports = Clients.status(config, key, timeout);
         activity.updateAndGet(known -> known.withStatus(start, reports));
         return reports;
     }

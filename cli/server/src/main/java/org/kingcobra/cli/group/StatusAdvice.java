@@ -1,5 +1,9 @@
 package org.kingcobra.cli.group;
 
+import java.util.function.Function;
+import java.util.Map;
+import org.kingcobra.bft.status.BreakerStatus;
+import org.kingcobra.bft.status.Breaker;
 import com.google.common.base.Joiner;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
@@ -37,6 +41,7 @@ final class StatusAdvice {
         compareHistories(historyId);
         status.split().map(Split::describe).ifPresent(findings::add);
         status.replicas().forEach(this::checkAddress);
+        checkBreakers();
         for (Health health : Health.values()) {
             List<Integer> ids = ids(member -> member.health().equals(Optional.of(health)) && !isCatchingUp(member));
             if (!ids.isEmpty()) {
@@ -89,6 +94,29 @@ final class StatusAdvice {
     private static boolean isCatchingUp(MemberStatus member) {
         return catchUp(member).isPresent()
                 && member.health().filter(STATES_OF_CATCH_UP::contains).isPresent();
+    }
+
+    /** An open breaker is no finding, because the rolling upgrade that lifts it waits for a sound status. */
+    private void checkBreakers() {
+        byReplicas(own -> own.vote().stream())
+                .forEach((vote, ids) -> findings.add(name(ids) + ": voted for a circuit breaker in batch "
+                        + vote.batch() + ", against the handler " + vote.describe() + "."));
+        status.openBreakers()
+                .forEach(breaker -> hints.add("A circuit breaker is open since batch " + breaker.batch()
+                        + ": the group does not run the handler " + breaker.describe() + ". To lift it, "
+                        + breaker.remedy() + "."));
+        byReplicas(own -> own.declinedQueries().stream().distinct())
+                .forEach((query, ids) -> hints.add(name(ids) + ": a fast read has hung in the handler "
+                        + query.describe() + ". For a day, that handler runs there only for ordered requests."));
+    }
+
+    private Map<Breaker, Collection<Integer>> byReplicas(Function<BreakerStatus, Stream<Breaker>> part) {
+        ListMultimap<Breaker, Integer> ids =
+                MultimapBuilder.linkedHashKeys().arrayListValues().build();
+        status.replicas().forEach(member -> member.report().stream()
+                .flatMap(report -> part.apply(report.breakers()))
+                .forEach(breaker -> ids.put(breaker, member.id())));
+        return ids.asMap();
     }
 
     private void checkAddress(MemberStatus member) {
@@ -207,6 +235,10 @@ final class StatusAdvice {
                                 : "the results differ from those of more than f peers. Follow " + Split.PAGE + ".";
                     case CLOCK_AHEAD ->
                         "the clock is far ahead of agreed time. Correct it, or start with --confirm-date if the group was stopped that long.";
+                    case AWAITING_BREAKER ->
+                        "waiting until all voters have voted for a circuit breaker, or "
+                                + status.size().oneCorrect() + " have finished the batch. Start the voters that are down."
+                                + " If that is impossible or does not help, the authority runs 'kingcobra govern breaker'.";
                     case NO_QUORUM ->
                         "no quorum was reachable for five seconds. Start the others, or repair the network.";
                     case LAGGING ->

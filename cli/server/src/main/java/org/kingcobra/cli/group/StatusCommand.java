@@ -1,5 +1,6 @@
 package org.kingcobra.cli.group;
 
+import org.kingcobra.bft.status.Breaker;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
@@ -92,6 +93,7 @@ public final class StatusCommand extends Subcommand {
             List<StatusDetections.Detection> detections,
             boolean detectionsRead,
             List<ShareJson> shares,
+            List<BreakerJson> breakers,
             List<String> notes) {}
 
     private record ReplicaJson(
@@ -113,7 +115,15 @@ public final class StatusCommand extends Subcommand {
             Instant certificateExpiry,
             List<RoundTripJson> roundTrips,
             Optional<CatchUpJson> catchUp,
-            List<ServiceJson> services) {}
+            List<ServiceJson> services,
+            Optional<BreakerJson> breakerVote,
+            List<BreakerJson> declinedQueries) {}
+
+    private record BreakerJson(long batch, String service, String handler, Optional<ClientId> client) {
+        BreakerJson(Breaker breaker) {
+            this(breaker.batch(), breaker.service(), breaker.handler(), breaker.client());
+        }
+    }
 
     private record ShareJson(
             String name, long storedBytes, long capacityBytes, Optional<BigDecimal> daysUntilFull, boolean needsRoom) {
@@ -179,6 +189,7 @@ public final class StatusCommand extends Subcommand {
                     detections.all(),
                     hasReadDetections,
                     Lists.transform(shares, ShareJson::new),
+ Lists.transform(status.openBreakers(), BreakerJson::new),
                     Stream.concat(services.lines(), notes.stream()).toList());
             out().print(JsonOutput.of(json) + "\n");
         } else {
@@ -337,7 +348,9 @@ public final class StatusCommand extends Subcommand {
                                 own.catchUp().map(CatchUpJson::new),
                                 own.services().stream()
                                         .map(service -> new ServiceJson(service.name(), service.tag()))
-                                        .toList())),
+                                        .toList(),
+ own.breakers().vote().map(BreakerJson::new),
+ Lists.transform(own.breakers().declinedQueries(), BreakerJson::new))),
                 replica.problem());
     }
 

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.group;
 
+import org.kingcobra.bft.status.BreakerStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Instant;
@@ -43,8 +44,7 @@ class GovernCommandTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 Map.of(),
-                Split.Trace.NONE,
-                Optional.empty());
+                Split.Trace.NONE, Optional.empty(), BreakerStatus.NONE);
         return new GroupStatus.MemberStatus(
                 id,
                 Identities.generate().id(),

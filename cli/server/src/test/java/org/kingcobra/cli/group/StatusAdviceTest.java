@@ -1,5 +1,6 @@
 package org.kingcobra.cli.group;
 
+import org.kingcobra.bft.status.BreakerStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -33,6 +34,7 @@ class StatusAdviceTest {
     private List<Integer> distrusted = List.of();
     private List<Integer> unreachable = List.of();
     private long missingBatches;
+    private BreakerStatus breakers = BreakerStatus.NONE;
     private Optional<CatchUpProgress> catchUp = Optional.empty();
 
     private void add(int count, Health health, Digest historyId, Digest head, Integer... foreignPeers) {
@@ -57,7 +59,7 @@ class StatusAdviceTest {
                             new TreeMap<>(),
                             Map.of(),
                             Split.Trace.NONE,
-                            catchUp)));
+                            catchUp, breakers)));
         }
     }
 

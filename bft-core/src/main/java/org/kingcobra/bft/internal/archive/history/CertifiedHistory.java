@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.archive.history;
 
+import org.kingcobra.bft.status.Breaker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -197,16 +198,18 @@ public final class CertifiedHistory {
         return span.group().genesis().groupId().abbreviated();
     }
 
-    /** Passes each batch to the reader, with its sequence. It holds one file at a time. */
-    public void forEach(ObjLongConsumer<Batch> reader) throws HistoryException {
+    /** Passes each batch to the reader, with its sequence, and returns their circuit breakers. It holds one file at a time. */
+    public List<Breaker> forEach(ObjLongConsumer<Batch> reader) throws HistoryException {
+        List<Breaker> breakers = new ArrayList<>();
         for (HistoryProof.Span span : spans) {
             for (Piece<Path> piece : piecesOf(span)) {
-                read(piece)
-                        .steps()
-                        .forEach(
-                                step -> reader.accept(step.batch(), step.after().sequence()));
+                for (BatchRange.Step step : read(piece).steps()) {
+                    reader.accept(step.batch(), step.after().sequence());
+                    breakers.addAll(step.breakers());
+                }
             }
         }
+        return breakers;
     }
 
     List<Piece<Path>> piecesOf(HistoryProof.Span span) {

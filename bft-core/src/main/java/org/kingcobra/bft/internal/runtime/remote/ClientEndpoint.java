@@ -294,6 +294,13 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         return start(config, key, Lane.MONITOR_LANE, Duration.ZERO);
     }
 
+    /** As {@link #monitor}, but returns only when each replica has answered, is out of reach, or has timed out. */
+    static ClientEndpoint linkedMonitor(GroupConfig config, Identity key, Duration timeout) {
+        ClientEndpoint endpoint = start(config, key, Lane.MONITOR_LANE, timeout);
+        endpoint.awaitFirstReports();
+        return endpoint;
+    }
+
     /** The response is empty if the replica has no link. */
     CompletableFuture<BackupResponse> askForBackup(int replica, BackupRequest.Builder request) {
         BackupCall call = new BackupCall(lastQuestion.incrementAndGet(), new CompletableFuture<>());
@@ -328,13 +335,17 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         return signature;
     }
 
-    private GroupStatus pollStatus() {
-        Stopwatch asking = Stopwatch.createStarted();
+    private void awaitFirstReports() {
         PollTimer timer = new PollTimer(Ticker.systemTicker());
         long first = probe();
         while (!isPollComplete(first, timer) && !timer.hasWaited(timeout) && sleepOneStep()) {
             timer.slept(POLL);
         }
+    }
+
+    private GroupStatus pollStatus() {
+        Stopwatch asking = Stopwatch.createStarted();
+        awaitFirstReports();
         Configuration newest = configurations().newest();
         long reached = newest.vouchedFor(voter ->
                 reports.getOrDefault(voter, LinkReport.getDefaultInstance()).getSequence());
@@ -419,7 +430,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 LinkCodec.roundTrips(report),
                 Maps.transformValues(report.getThreadNanosMap(), Duration::ofNanos),
                 new Split.Trace(LinkCodec.prefixes(report.getHeads()), LinkCodec.prefixes(report.getStates())),
-                LinkCodec.catchUp(report));
+                LinkCodec.catchUp(report),
+ LinkCodec.breakers(report));
     }
 
     /** Waits until the replicas have answered a new probe, or until the timeout. */

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.status.BreakerStatus;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -150,6 +152,17 @@ public final class LinkCodec {
                 .filter(known -> encode(known).equals(sent.getStage()))
                 .findFirst()
                 .map(stage -> new CatchUpProgress(stage, sent.getDone(), sent.getTotal()));
+    }
+
+    static ByteString encode(BreakerStatus status) {
+        return RecordCodec.of(BreakerStatus.class).encode(status);
+    }
+
+    /** A malformed status counts as none. */
+    static BreakerStatus breakers(LinkReport report) {
+        return report.getBreakers().isEmpty()
+                ? BreakerStatus.NONE
+                : RecordCodec.of(BreakerStatus.class).tryDecode(report.getBreakers()).orElse(BreakerStatus.NONE);
     }
 
     static long number(ByteString payload) throws InvalidProtocolBufferException {

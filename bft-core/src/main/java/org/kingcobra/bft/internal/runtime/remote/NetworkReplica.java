@@ -453,10 +453,21 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                                 .mayBeSplit(node.configurations().newest().voters()));
     }
 
+    private boolean isReadyAndLevel() {
+        try {
+            return isReady() && endpoint.isLevel(replica.inspect(BatchExecutor::sequence));
+        } catch (IllegalStateException e) {
+            if (replica.hasAbandonedHandler()) {
+                return false; // Its stop follows.
+            }
+            throw e;
+        }
+    }
+
     @Override
     public boolean awaitReady(Duration timeout) throws InterruptedException {
         long beganNanos = System.nanoTime();
-        while (!isReady() || !endpoint.isLevel(replica.inspect(BatchExecutor::sequence))) {
+        while (!isReadyAndLevel()) {
             if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(timeout) >= 0
                     || stopped.await(TIMER_MILLIS, TimeUnit.MILLISECONDS)) {
                 return false;

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
+import org.kingcobra.bft.status.BreakerStatus;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -158,6 +159,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                         .isPresent()
                 && owner.isCleared()
                 && !node.isReplaying()
+                && node.breakers().vote().isEmpty()
                 && node.hasAllPages()
                 && node.executor().agreedTimeMicros() > 0
                 && 1
@@ -464,14 +466,18 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         } else if (!replica.afterInputs(
                 clients.queueOf(connection),
                 connection.key(),
-                node -> connection.send(FrameKind.REPORT, complete(report, node, asker)))) {
+                node -> connection.send(FrameKind.REPORT, complete(report, node, asker, isMonitor)))) {
             connection.send(FrameKind.REPORT, report.build().toByteString());
         }
     }
 
     /** Without a mark no client begins. So even the first command runs at an agreed time. */
-    private ByteString complete(LinkReport.Builder report, ReplicaNode node, ClientId asker) {
+    private ByteString complete(LinkReport.Builder report, ReplicaNode node, ClientId asker, boolean isMonitor) {
         BatchExecutor executor = node.executor();
+        BreakerStatus breakers = replica.monitor().breakers();
+        if (isMonitor && !breakers.equals(BreakerStatus.NONE) && (isOperator(asker) || executor.permits(asker))) {
+            report.setBreakers(LinkCodec.encode(breakers)); // They name clients.
+        }
         node.order().ifPresent(order -> {
             report.setLeader(order.leader());
             order.roundTrips()

@@ -1,0 +1,75 @@
+package org.kingcobra.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.ref.SoftReference;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Ends a replica's process some time after an {@link OutOfMemoryError} in any thread.
+ *
+ * <p>Such an error may have ended a thread or dropped a task, so the process must not go on. But {@code -XX:+ExitOnOutOfMemoryError}
+ * would end it before the replica has voted against the handler that filled the heap, and so again after each restart.
+ *
+ * <p>Libraries catch errors, so this also watches a soft reference: Java clears all of those before it reports a full heap. The
+ * launchers raise {@code SoftRefLRUPolicyMSPerMB}, so that an idle process does not lose it. The watching thread allocates nothing.
+ */
+final class HeapGuard {
+    /** Longer than the default limit of a handler whose time goes to the garbage collector. */
+    private static final Duration GRACE = Duration.ofSeconds(60);
+
+    private static final long POLL_NANOS = 500_000_000;
+
+    private final SoftReference<Object> canary = new SoftReference<>(new Object());
+    private final byte[] lastWords =
+            "kingcobra: this process has run out of memory, and exits. If that recurs, raise -Xmx\n".getBytes(UTF_8);
+    private final long polls;
+    private volatile boolean hasLostThread;
+
+    private HeapGuard(Duration grace) {
+        polls = grace.toNanos() / POLL_NANOS;
+    }
+
+    /** Guards this process from now on. */
+    static void start() {
+        start(GRACE);
+    }
+
+    static void start(Duration grace) {
+        HeapGuard guard = new HeapGuard(grace);
+        Thread.setDefaultUncaughtExceptionHandler(guard::onUncaught);
+        // The first use of a class or a method may allocate, so the exit is prepared now.
+        Runtime runtime = Runtime.getRuntime();
+        Thread hook = new Thread(() -> {});
+        runtime.addShutdownHook(hook);
+        runtime.removeShutdownHook(hook);
+        System.err.write(guard.lastWords, 0, 0);
+        Thread thread = new Thread(() -> guard.watch(runtime), "kingcobra-heap-guard");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** A lack of threads or of direct memory clears no reference. */
+    private void onUncaught(Thread thread, Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError) {
+            hasLostThread = true;
+        }
+        System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+        thrown.printStackTrace(System.err);
+    }
+
+    private void watch(Runtime runtime) {
+        try {
+            while (canary.get() != null && !hasLostThread) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            for (long poll = 0; poll < polls; poll++) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            System.err.write(lastWords, 0, lastWords.length);
+        } finally {
+            runtime.halt(ExitCode.GROUP_FAILED);
+        }
+    }
+}
