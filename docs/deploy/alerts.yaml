@@ -80,6 +80,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The service {{ $labels.service }} throws in {{ $labels.request }}. A replica's log has the stack trace. Fix the handler."
+      - alert: KingCobraCircuitBreakerOpen
+        expr: >-
+          count by (job, service, handler, client, batch) (kingcobra_circuit_breaker{state="open"})
+          >= on (job) group_left () count by (job) (kingcobra_quorum > 0) / 2
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.handler }} of the service {{ $labels.service }} has hung or exhausted the heap, and no longer runs (client: {{ $labels.client }}). Fix it in the service's next version, or run kingcobra govern set breakersLiftedUpToBatch={{ $labels.batch }}."
+      - alert: KingCobraAwaitsCircuitBreaker
+        expr: count by (job, service, handler, client, batch) (kingcobra_circuit_breaker{state="voted"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} scraped replicas wait for a circuit breaker for {{ $labels.handler }} of the service {{ $labels.service }} (client: {{ $labels.client }}). Start all voters, or run kingcobra govern breaker."
+      - alert: KingCobraQueryDeclined
+        expr: count by (job, service, handler, client) (kingcobra_circuit_breaker{state="declined"})
+        labels: {severity: warning}
+        annotations:
+          summary: "A fast read has hung in {{ $labels.handler }} of the service {{ $labels.service }} (client: {{ $labels.client }}), so {{ $value }} scraped replicas decline it for a day. Fix the handler."
       - alert: KingCobraProofAgainstReplica
         expr: count by (job, peer) (kingcobra_misbehavior_total{kind="proof"} > 0)
         labels: {severity: critical, evidence: proof}

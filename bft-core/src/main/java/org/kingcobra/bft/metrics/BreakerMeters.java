@@ -31,7 +31,9 @@ final class BreakerMeters {
     private static MultiGauge.Row<?> row(String state, Breaker breaker) {
         return MultiGauge.Row.of(
                 Tags.of("state", state, "service", breaker.service(), "handler", breaker.handler())
-                        .and("client", breaker.client().map(ClientId::abbreviated).orElse("all"))
+                        .and(
+                                "client",
+                                breaker.client().map(ClientId::abbreviated).orElse("all"))
                         .and("batch", Long.toString(breaker.batch())),
                 1);
     }

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.metrics;
 
-import org.kingcobra.bft.status.BreakerStatus;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -22,6 +21,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.status.ReplicaMetrics;

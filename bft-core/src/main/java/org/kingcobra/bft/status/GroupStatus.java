@@ -93,7 +93,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Map<String, Duration> threadTime,
             Split.Trace trace,
             Optional<CatchUpProgress> catchUp,
- BreakerStatus breakers) {
+            BreakerStatus breakers) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             distrustedPeers = List.copyOf(distrustedPeers);

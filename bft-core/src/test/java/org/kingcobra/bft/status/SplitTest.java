@@ -41,7 +41,8 @@ class SplitTest {
                             new TreeMap<>(),
                             Map.of(),
                             areStates ? new Split.Trace(Map.of(), digests) : new Split.Trace(digests, Map.of()),
- Optional.empty(), BreakerStatus.NONE));
+                            Optional.empty(),
+                            BreakerStatus.NONE));
         }
         return Split.among(reports, new GroupSize(4));
     }

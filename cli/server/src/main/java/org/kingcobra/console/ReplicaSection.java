@@ -38,7 +38,8 @@ final class ReplicaSection {
                 Html.of(
                         "{}{}<div class='replicas' id='replica-list'>{}</div>{}",
                         record.flatMap(FaultRecord::advice).map(text -> Html.of("<p class='todo'>{}</p>", text)),
-                        status.stream().flatMap(reports -> reports.openBreakers().stream())
+                        status.stream()
+                                .flatMap(reports -> reports.openBreakers().stream())
                                 .map(breaker -> Html.of(
                                         "<p class='todo'>A circuit breaker has stopped the handler {}. To lift it, {}.</p>",
                                         breaker.describe(),

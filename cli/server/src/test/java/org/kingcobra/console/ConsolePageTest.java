@@ -1,6 +1,5 @@
 package org.kingcobra.console;
 
-import org.kingcobra.bft.status.BreakerStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,6 +33,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.GroupStatus.MemberStatus;
 import org.kingcobra.bft.status.GroupStatus.SelfReport;
@@ -243,7 +243,9 @@ class ConsolePageTest {
                                 new TreeMap<>(Map.of("shop", new Usage(id == 0 ? 0 : 2_048, 1 << 20))),
                                 new TreeMap<>(),
                                 Map.of(),
-                                Split.Trace.NONE, Optional.empty(), BreakerStatus.NONE)),
+                                Split.Trace.NONE,
+                                Optional.empty(),
+                                BreakerStatus.NONE)),
                         ""))
                 .toList());
     }

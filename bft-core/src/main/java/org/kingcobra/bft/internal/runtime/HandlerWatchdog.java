@@ -169,7 +169,9 @@ public final class HandlerWatchdog implements HandlerObserver {
     }
 
     private void giveUp(Running now, String symptom) {
-        if (!isStopped && now.run().filter(run -> owner.limitFactor(run) > 0).isPresent() && running.compareAndSet(now, GIVEN_UP)) {
+        if (!isStopped
+                && now.run().filter(run -> owner.limitFactor(run) > 0).isPresent()
+                && running.compareAndSet(now, GIVEN_UP)) {
             owner.giveUp(now.run().orElseThrow(), symptom);
         }
     }

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.kingcobra.bft.internal.execution.breaker.Ruling;
-import org.kingcobra.bft.status.BreakerStatus;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
@@ -29,6 +27,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.PartyTimeMeter;
 import org.kingcobra.bft.internal.execution.RequestMeter;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -41,6 +40,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.CatchUpProgress.Stage;
 import org.kingcobra.bft.status.Conviction;
@@ -708,7 +708,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         List<VoterProgress> sound = heard.stream()
                 .filter(voter -> !convicted.contains(voter))
                 .filter(voter -> voter.levelMicros >= sinceMicros || voter.executed >= groupSequence)
-                .filter(voter -> voter == self ? own == Health.READY && breakers.vote().isEmpty() : voter.conduct.get(Conduct.PROOF.ordinal()) == 0)
+                .filter(voter -> voter == self
+                        ? own == Health.READY && breakers.vote().isEmpty()
+                        : voter.conduct.get(Conduct.PROOF.ordinal()) == 0)
                 .toList();
         long spare = (long) size.f() - (size.n() - sound.size());
         // A voter that clients cannot reach still orders, so it uses up a spare fault, but shows no outage.

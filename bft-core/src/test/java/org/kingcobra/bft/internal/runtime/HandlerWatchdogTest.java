@@ -129,6 +129,27 @@ class HandlerWatchdogTest {
     }
 
     @Test
+    void onlyAHandlerWithALimitKeepsItsReplicaFromBeingStuck() {
+        factor = 0;
+        runCommandTimerAndQuery(5);
+        assertEquals(0, watchdog.limitedSeconds());
+
+        factor = 10;
+        executor.read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(70)));
+
+        assertEquals(70, watchdog.limitedSeconds());
+    }
+
+    @Test
+    void aStoppedWatchdogStoresNoVote() {
+        watchdog.stop();
+
+        assertThrows(OutOfMemoryError.class, () -> runCommandTimerAndQuery(-1));
+
+        assertEquals(List.of(), givenUp);
+    }
+
+    @Test
     void aHandlerThatWaitsGetsFiveTimesTheLimit() {
         cpuNanosPerSecond = 0;
 

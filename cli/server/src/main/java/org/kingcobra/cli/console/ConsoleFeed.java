@@ -1,6 +1,5 @@
 package org.kingcobra.cli.console;
 
-import org.kingcobra.bft.model.Identity;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
@@ -32,6 +31,7 @@ import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.group.RequestText;
@@ -65,7 +65,13 @@ final class ConsoleFeed implements AutoCloseable {
     private final OnDemandValue<Duration> probe;
     private final AtomicReference<GroupActivity> activity = new AtomicReference<>(GroupActivity.NONE);
 
-    ConsoleFeed(Client client, Identity identity, GroupConfig config, Set<ClientId> seeds, Duration timeout, boolean showsValues) {
+    ConsoleFeed(
+            Client client,
+            Identity identity,
+            GroupConfig config,
+            Set<ClientId> seeds,
+            Duration timeout,
+            boolean showsValues) {
         this.client = client;
         this.config = config;
         names = ConsoleSnapshot.namesOf(config);

@@ -1,13 +1,10 @@
 package org.kingcobra.cli.group;
 
-import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.archive.backup.BreakerPoll;
-import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.runtime.remote.AuthorityLinks;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
@@ -71,8 +68,8 @@ final class BreakerCommand extends Subcommand {
                     .limit(2)
                     .flatMap(group -> BreakerPoll.of(group, responses).stream())
                     .findFirst()
-                    .filter(found -> config.historyId().stream()
-                            .allMatch(found.round().historyId()::equals));
+                    .filter(found ->
+                            config.historyId().stream().allMatch(found.round().historyId()::equals));
             return poll.isPresent() ? decide(poll.get(), links, key) : explainNoVote(newest, responses);
         }
     }
@@ -115,12 +112,14 @@ final class BreakerCommand extends Subcommand {
         Authority authority = decision.poll().group().authority().orElseThrow();
         int approvals = decision.approvals(responses);
         if (approvals == 0) {
-            warn("too few replicas have confirmed this approval. Run 'kingcobra status', and repeat this command if they still wait");
+            warn(
+                    "too few replicas have confirmed this approval. Run 'kingcobra status', and repeat this command if they still wait");
             return ExitCode.GROUP_FAILED;
         }
         show("approved by " + approvals + " of " + authority.threshold() + " required keys");
         if (approvals < authority.threshold()) {
-            warn("nothing has changed yet: other key holders must run the same command. A replica that restarts forgets the approvals");
+            warn(
+                    "nothing has changed yet: other key holders must run the same command. A replica that restarts forgets the approvals");
             return ExitCode.APPROVALS_NEEDED;
         }
         show(decision.ruling()

@@ -81,11 +81,13 @@ record BreakerDecision(BreakerPoll poll, Outcome outcome, List<Integer> distrust
         List<String> lines = new ArrayList<>();
         lines.add("Decision: open a circuit breaker for "
                 + ruling().breaker().orElseThrow().describe() + ".");
-        lines.add("Premise: the voters that did not vote have not answered this batch. One that has counts among the f = "
-                + poll.group().size().f() + " faulty replicas.");
+        lines.add(
+                "Premise: the voters that did not vote have not answered this batch. One that has counts among the f = "
+                        + poll.group().size().f() + " faulty replicas.");
         if (outcome == Outcome.ALL_CLIENTS) {
-            lines.add("Premise: an absent voter has not voted."
-                    + " Otherwise all voters may have voted for the narrower breaker, which then contradicts this one.");
+            lines.add(
+                    "Premise: an absent voter has not voted."
+                            + " Otherwise all voters may have voted for the narrower breaker, which then contradicts this one.");
         }
         return lines;
     }
@@ -98,13 +100,15 @@ record BreakerDecision(BreakerPoll poll, Outcome outcome, List<Integer> distrust
                 .flatMap(bytes -> Ruling.Signed.decode(bytes).stream())
                 .filter(signed -> signed.ruling().equals(ruling()) && signed.isByAuthority(poll.group()))
                 .anyMatch(signed -> signed.isAuthentic(Ed25519.fastest()));
-        long reported = poll.group().vouchedFor(voter -> authority.keys().stream()
-                .filter(key -> responses
-                        .getOrDefault(voter, BackupResponse.getDefaultInstance())
-                        .getApproversList()
-                        .contains(key.key()))
-                .count());
-        // With enough approvals but no ruling, the replicas have refused it, because they have answered the batch meanwhile.
+        long reported = poll.group()
+                .vouchedFor(voter -> authority.keys().stream()
+                        .filter(key -> responses
+                                .getOrDefault(voter, BackupResponse.getDefaultInstance())
+                                .getApproversList()
+                                .contains(key.key()))
+                        .count());
+        // With enough approvals but no ruling, the replicas have refused it, because they have answered the batch
+        // meanwhile.
         return holds ? authority.threshold() : reported < authority.threshold() ? (int) reported : 0;
     }
 

@@ -1,9 +1,5 @@
 package org.kingcobra.cli.group;
 
-import java.util.function.Function;
-import java.util.Map;
-import org.kingcobra.bft.status.BreakerStatus;
-import org.kingcobra.bft.status.Breaker;
 import com.google.common.base.Joiner;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
@@ -12,11 +8,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Breaker;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.GroupStatus.MemberStatus;
@@ -113,9 +113,10 @@ final class StatusAdvice {
     private Map<Breaker, Collection<Integer>> byReplicas(Function<BreakerStatus, Stream<Breaker>> part) {
         ListMultimap<Breaker, Integer> ids =
                 MultimapBuilder.linkedHashKeys().arrayListValues().build();
-        status.replicas().forEach(member -> member.report().stream()
-                .flatMap(report -> part.apply(report.breakers()))
-                .forEach(breaker -> ids.put(breaker, member.id())));
+        status.replicas()
+                .forEach(member -> member.report().stream()
+                        .flatMap(report -> part.apply(report.breakers()))
+                        .forEach(breaker -> ids.put(breaker, member.id())));
         return ids.asMap();
     }
 
@@ -237,7 +238,8 @@ final class StatusAdvice {
                         "the clock is far ahead of agreed time. Correct it, or start with --confirm-date if the group was stopped that long.";
                     case AWAITING_BREAKER ->
                         "waiting until all voters have voted for a circuit breaker, or "
-                                + status.size().oneCorrect() + " have finished the batch. Start the voters that are down."
+                                + status.size().oneCorrect()
+                                + " have finished the batch. Start the voters that are down."
                                 + " If that is impossible or does not help, the authority runs 'kingcobra govern breaker'.";
                     case NO_QUORUM ->
                         "no quorum was reachable for five seconds. Start the others, or repair the network.";

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.group;
 
-import org.kingcobra.bft.status.Breaker;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
@@ -31,6 +30,7 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.GroupStatus;
@@ -189,7 +189,7 @@ public final class StatusCommand extends Subcommand {
                     detections.all(),
                     hasReadDetections,
                     Lists.transform(shares, ShareJson::new),
- Lists.transform(status.openBreakers(), BreakerJson::new),
+                    Lists.transform(status.openBreakers(), BreakerJson::new),
                     Stream.concat(services.lines(), notes.stream()).toList());
             out().print(JsonOutput.of(json) + "\n");
         } else {
@@ -349,8 +349,8 @@ public final class StatusCommand extends Subcommand {
                                 own.services().stream()
                                         .map(service -> new ServiceJson(service.name(), service.tag()))
                                         .toList(),
- own.breakers().vote().map(BreakerJson::new),
- Lists.transform(own.breakers().declinedQueries(), BreakerJson::new))),
+                                own.breakers().vote().map(BreakerJson::new),
+                                Lists.transform(own.breakers().declinedQueries(), BreakerJson::new))),
                 replica.problem());
     }
 

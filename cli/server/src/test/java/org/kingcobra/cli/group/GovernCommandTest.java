@@ -1,6 +1,5 @@
 package org.kingcobra.cli.group;
 
-import org.kingcobra.bft.status.BreakerStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Instant;
@@ -12,6 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.status.Split;
@@ -44,7 +44,9 @@ class GovernCommandTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 Map.of(),
-                Split.Trace.NONE, Optional.empty(), BreakerStatus.NONE);
+                Split.Trace.NONE,
+                Optional.empty(),
+                BreakerStatus.NONE);
         return new GroupStatus.MemberStatus(
                 id,
                 Identities.generate().id(),

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.group;
 
-import org.kingcobra.bft.status.BreakerStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -18,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.EvidenceClass;
+import org.kingcobra.bft.status.Breaker;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
@@ -59,7 +60,8 @@ class StatusAdviceTest {
                             new TreeMap<>(),
                             Map.of(),
                             Split.Trace.NONE,
-                            catchUp, breakers)));
+                            catchUp,
+                            breakers)));
         }
     }
 
@@ -83,6 +85,26 @@ class StatusAdviceTest {
         assertFalse(advice.hasFindings());
         assertTrue(advice.lines().get(0).contains("history: " + ONE));
         assertEquals(List.of(), new StatusAdvice(new GroupStatus(replicas), Optional.of(ONE)).lines());
+    }
+
+    @Test
+    void anOpenBreakerIsNamedWithItsRemedyOnlyIfMoreThanFVotersReportIt() {
+        Breaker open = new Breaker(5, "loans", "Plan", Optional.empty());
+        Breaker invented = new Breaker(6, "loans", "Invented", Optional.empty());
+        Breaker declined = new Breaker(0, "loans", "Forecast\u001b", Optional.empty());
+        breakers = new BreakerStatus(List.of(open), Optional.empty(), List.of());
+        add(3, Health.READY, ONE, ONE);
+        breakers = new BreakerStatus(List.of(invented, invented), Optional.empty(), List.of(declined));
+        add(1, Health.READY, ONE, ONE);
+
+        StatusAdvice advice = new StatusAdvice(new GroupStatus(replicas), Optional.of(ONE));
+
+        assertFalse(advice.hasFindings());
+        assertLinesMatch(
+                List.of(
+                        ".*Plan of the service loans, for all clients.*govern set breakersLiftedUpToBatch=5.*",
+                        "replica 3: a fast read has hung in the handler Forecast\\p{Print}*"),
+                advice.lines());
     }
 
     @Test

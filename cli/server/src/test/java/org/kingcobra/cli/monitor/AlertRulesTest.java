@@ -121,6 +121,7 @@ class AlertRulesTest {
             no_quorum no_quorum down down                         | ''          | NoQuorum
             no_quorum starting down down                          | ''          | NoQuorum
             stuck stuck stuck stuck                               | ''          | NoQuorum
+            awaiting_breaker awaiting_breaker ready down          | ''          | NoQuorum
             ready busy busy busy                                  | ''          | NoQuorum
             disk_full disk_full ready ready                       | ''          | NoQuorum
             starting starting starting starting                   | ''          | NoQuorum
@@ -143,6 +144,23 @@ class AlertRulesTest {
         group("kingcobra-shop", "ready ready ready ready", "");
         group("kingcobra-bank", (state + " ").repeat(4), "");
         assertCritical(alert);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "open, 1, ''",
+        "open, 2, CircuitBreakerOpen",
+        "voted, 1, AwaitsCircuitBreaker",
+        "declined, 1, QueryDeclined"
+    })
+    void aCircuitBreakerWarnsButOneReplicaOfFourCannotFeignAnOpenOne(String state, int replicas, String alerts)
+            throws Exception {
+        group("kingcobra", "ready ready ready ready", "");
+        for (int id = 0; id < replicas; id++) {
+            String labels = "job=\"kingcobra\",instance=\"r" + id + "\",state=\"" + state + "\"";
+            add("kingcobra_circuit_breaker", labels + ",service=\"s\",handler=\"h\",client=\"c\",batch=\"7\"", "1x10");
+        }
+        assertFiring("warning", alerts);
     }
 
     @Test

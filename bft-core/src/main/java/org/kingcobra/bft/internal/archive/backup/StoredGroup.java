@@ -260,7 +260,7 @@ public final class StoredGroup {
         Restored state = requireState(replay.state());
         state.executor().observedBy(HandlerObserver.NONE);
         for (StoredHistory each : sources) {
-            if (each.voted() > state.executor().sequence()) {
+            if (each.voted() > state.executor().sequence() && state.executor().sequence() < lastBatch) {
                 state.warnings()
                         .add(each.source() + " knows of batches up to " + each.voted()
                                 + ", but no certified decisions lead there. Clients may have been told that those"

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.archive.history;
 
-import org.kingcobra.bft.status.Breaker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -13,6 +12,7 @@ import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.archive.history.BatchRangeIndex.Piece;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Breaker;
 
 /**
  * The first verdict of an audit: the batches that a group and its predecessors have certified. It rests on hashes and on the

@@ -431,7 +431,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 Maps.transformValues(report.getThreadNanosMap(), Duration::ofNanos),
                 new Split.Trace(LinkCodec.prefixes(report.getHeads()), LinkCodec.prefixes(report.getStates())),
                 LinkCodec.catchUp(report),
- LinkCodec.breakers(report));
+                LinkCodec.breakers(report));
     }
 
     /** Waits until the replicas have answered a new probe, or until the timeout. */

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.status.BreakerStatus;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -41,6 +39,8 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.status.ServiceStatus;
@@ -162,7 +162,9 @@ public final class LinkCodec {
     static BreakerStatus breakers(LinkReport report) {
         return report.getBreakers().isEmpty()
                 ? BreakerStatus.NONE
-                : RecordCodec.of(BreakerStatus.class).tryDecode(report.getBreakers()).orElse(BreakerStatus.NONE);
+                : RecordCodec.of(BreakerStatus.class)
+                        .tryDecode(report.getBreakers())
+                        .orElse(BreakerStatus.NONE);
     }
 
     static long number(ByteString payload) throws InvalidProtocolBufferException {

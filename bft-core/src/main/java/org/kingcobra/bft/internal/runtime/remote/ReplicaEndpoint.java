@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
-import org.kingcobra.bft.status.BreakerStatus;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -56,6 +55,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.status.Split;

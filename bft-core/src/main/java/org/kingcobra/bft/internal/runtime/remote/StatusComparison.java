@@ -29,7 +29,7 @@ record StatusComparison(
             Health.OTHER_HISTORY,
             Health.DIVERGED,
             Health.SPLIT,
- Health.AWAITING_BREAKER,
+            Health.AWAITING_BREAKER,
             Health.CLOCK_AHEAD);
 
     Health health(LinkReport report) {
