@@ -156,6 +156,20 @@ final class RecoveryBugs {
                                 entries.forEach((key, value) -> decoded.add(Map.entry(key, value)));
                                 entries.clear();
                                 pages.restore(decoded);
-                                """)));
+                                """)),
+                bug(
+                        "quorum-opens-a-breaker",
+                        "the votes of a quorum open a circuit breaker, although another voter may have answered the batch",
+                        new Edit(
+                                "org.kingcobra.bft.internal.execution.breaker.Ruling",
+                                "return isByAuthority(signers)",
+                                "return isByAuthority(signers) || signatures.size() >= signers.size().quorum()")),
+                bug(
+                        "one-claim-ends-a-vote",
+                        "a replica withdraws its vote for a circuit breaker when a single peer claims to have finished the batch",
+                        new Edit(
+                                "org.kingcobra.bft.internal.node.replica.BreakerVoting",
+                                "current.size().oneCorrect()",
+                                "1")));
     }
 }

@@ -40,8 +40,9 @@ import org.kingcobra.sim.report.Mark;
  * if the premise of its command is true.
  */
 final class RunawayHandlers implements Observer {
-    private static final int RUNAWAYS_MAX = 3;
-    private static final int ONE_IN_RUNS = 10;
+    private static final int RUNAWAYS_MAX = 6;
+    private static final int ONE_IN_RUNS = 5;
+    private static final int ONE_IN_QUERIES = 20;
 
     /** The authority looks at the group once in this many leader timeouts. */
     private static final int POLL_TIMEOUTS = 4;
@@ -107,11 +108,11 @@ final class RunawayHandlers implements Observer {
     }
 
     private Kind draw(Breaker run) {
-        if (runawaysLeft == 0 || answered.containsKey(run.batch()) || random.below(ONE_IN_RUNS) > 0) {
+        if (runawaysLeft == 0 || answered.containsKey(run.batch()) || random.below(run.batch() == 0 ? ONE_IN_QUERIES : ONE_IN_RUNS) > 0) {
             return Kind.HARMLESS;
         }
         runawaysLeft--;
-        return run.batch() == 0 || random.below(2) == 0 ? Kind.ENDLESS : Kind.BORDERLINE;
+        return run.batch() == 0 || random.below(3) == 0 ? Kind.ENDLESS : Kind.BORDERLINE;
     }
 
     /** A replica whose vote does not count is always slow. If it finished, it would be a faulty one until it heard of the breaker. */
@@ -119,7 +120,7 @@ final class RunawayHandlers implements Observer {
         Boolean before = wasSlow.get(replicaId, run);
         boolean isSlow = before != null && forgetful.get(replicaId)
                 ? before
-                : !node.executor().configurationAt(run.batch()).votes(replicaId) || random.below(3) > 0;
+                : !node.executor().configurationAt(run.batch()).votes(replicaId) || random.below(4) > 0;
         wasSlow.put(replicaId, run, isSlow);
         return isSlow;
     }

@@ -600,7 +600,8 @@ final class SimReplica {
 
         @Override
         public void send(int to, TransferMessage message) {
-            if (isAlive()) {
+            // RunawayHandlers makes the claims of a Byzantine replica.
+            if (isAlive() && !(message instanceof TransferMessage.BatchFinished && group.isByzantine(replicaId))) {
                 budgets.sent(to, message);
                 outbox.send(to, new SimMessage.Transfer(message));
             }
