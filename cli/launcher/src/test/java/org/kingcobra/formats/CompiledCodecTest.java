@@ -96,6 +96,17 @@ class CompiledCodecTest {
         }
     }
 
+    private record Item(long number) {}
+
+    private record Items(List<Item> all) {}
+
+    /** Replicas sign the class of a handler's exception, so they would diverge otherwise. */
+    @Test
+    @SuppressWarnings("unchecked") // The wrong cast is the test.
+    void bothPathsFailAlikeForAnElementOfAnotherClass() {
+        new BothPaths<>(RecordCodec.of(Items.class)).writeAlike(new Items((List<Item>) (List<?>) List.of("text")), 1);
+    }
+
     @Test
     void recordsOfAnyWidthCompileAndLeaveTheirClassLoaderFree(@TempDir Path folder)
             throws IOException, ClassNotFoundException {
