@@ -39,6 +39,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 
+@SuppressWarnings("SameNameButDifferent") // A client matches an event by its simple name.
 class EventFollowerTest {
     private static final Mount PLAIN = Diary.mount(service -> {});
 
