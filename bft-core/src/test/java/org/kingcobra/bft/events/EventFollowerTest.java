@@ -339,6 +339,7 @@ class EventFollowerTest {
     }
 
     /** A client that names only the type without a guard. */
+    @SuppressWarnings("UnusedNestedClass") // The follower finds the case by reflection.
     private interface Rival {
         sealed interface Change {}
 
