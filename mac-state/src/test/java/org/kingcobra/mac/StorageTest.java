@@ -15,7 +15,6 @@ import static org.kingcobra.mac.Cast.key;
 import static org.kingcobra.mac.Cast.transfer;
 import static org.kingcobra.mac.Trades.DEADLINE;
 
-import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -192,7 +191,8 @@ class StorageTest {
         int payments = fillQuota(i -> new Pay(ALICE.id(), 1));
         Statement statement = cast.call(BOB, new StatementOf(BOB.id(), 0));
         assertEquals(new Statement(statement.lines(), payments + 1, 10_000 - payments, false), statement);
-        long last = Iterables.getLast(statement.lines()).payment().number();
+        long last =
+                statement.lines().get(statement.lines().size() - 1).payment().number();
         assertEquals(
                 payments + 1,
                 statement.lines().size()
