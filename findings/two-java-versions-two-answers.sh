@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Java 17 against Java 25, x86-64: nine of ten times in nanoseconds since 1970 that are held in a double have another text
 # (1.76661344388758656E18 against 1.7666134438875866E18), and so have 2E23 and 8.41E21; Math.tanh and Math.cbrt give other results in the last place.
-# Why it matters: a group is upgraded one replica after the other. As long as two Java versions are in it, a service that answers with such a
-# number makes honest replicas contradict each other. Integers, and StrictMath, are safe.
+# Why it matters: if a group ran two Java versions at once, a service that answers with such a
+# number would make honest replicas contradict each other. Integers, and StrictMath, are safe.
 # JAVA_17 and JAVA_25 name the homes of the two; any JDK builds of these versions will do.
 source "$(dirname "$0")/common.bash"
 : "${JAVA_17:?expected the home of a JDK 17}" "${JAVA_25:?expected the home of a JDK 25}"

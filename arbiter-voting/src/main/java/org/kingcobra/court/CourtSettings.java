@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Definition;
@@ -37,7 +36,6 @@ final class CourtSettings {
                 "responseSeconds", seconds.stripTrailingZeros().toPlainString(), CourtSettings::parseResponseTime);
     }
 
-    @DeterminismExemption("Java releases read a number without an exponent alike")
     private static Duration parseResponseTime(String seconds) {
         Duration time = SECONDS.matcher(seconds).matches()
                 ? Duration.ofNanos(

@@ -196,22 +196,6 @@ public final class Services {
     }
 
     /**
-     * Checks that services may run while the replicas use different Java releases, as in a rolling upgrade of Java. It
-     * includes {@link #checkDeterminism}, and also allows only calls that are known to agree between releases. A replica
-     * runs this check if its release is not the group's. See docs/how-to/upgrade-java.md.
-     *
-     * @param mounts the services to scan
-     * @throws IllegalArgumentException if a call may depend on the Java release; the message lists each call's file and
-     *     line, and a replacement
-     */
-    public static void checkPortability(List<Mount> mounts) {
-        checkDeterminism(mounts);
-        DeterminismCheck.unportableCalls(mounts).ifPresent(calls -> {
-            throw new IllegalArgumentException(calls);
-        });
-    }
-
-    /**
      * Returns the application class that implements a service.
      *
      * @param mount the service to inspect

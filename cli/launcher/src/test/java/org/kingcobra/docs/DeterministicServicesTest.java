@@ -25,8 +25,8 @@ import org.kingcobra.testing.Programs;
 class DeterministicServicesTest {
     @Test
     void theStandardServicesPass() throws UsageException {
-        Services.checkPortability(StandardServices.mounts(StandardServices.settings(List.of())));
-        Services.checkPortability(
+        Services.checkDeterminism(StandardServices.mounts(StandardServices.settings(List.of())));
+        Services.checkDeterminism(
                 List.of(StockExchange.mount(Identities.generate().id())));
     }
 
@@ -38,7 +38,7 @@ class DeterministicServicesTest {
                 new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             Constructor<?> constructor = loader.loadClass(name).getDeclaredConstructor(Definition.class);
             constructor.setAccessible(true);
-            Services.checkPortability(List.of(Services.mount(service -> create(constructor, service))));
+            Services.checkDeterminism(List.of(Services.mount(service -> create(constructor, service))));
         }
     }
 

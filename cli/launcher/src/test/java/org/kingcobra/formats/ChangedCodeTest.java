@@ -159,6 +159,7 @@ class ChangedCodeTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             fees.csv | Shop.class.getResourceAsStream("/fees.csv") | ''
+            fees.csv | f() | Object f() { try { return Shop.class.getResource("/fees.csv").openStream(); } catch (java.io.IOException e) { return 0; } }
             shop/fees | getClass().getResourceAsStream("fees") | ''
             shop/data/my fees.csv | Plan.class.getResource("data/my fees.csv") | ''
             fees.csv | Shop.class.getClassLoader().getResourceAsStream("fees.csv") | ''
@@ -180,6 +181,17 @@ class ChangedCodeTest {
         assertRefused("/" + resource, history, unpacked);
         Files.delete(file);
         assertRefused("/" + resource, history, unpacked);
+    }
+
+    @Test
+    void aProviderWhoseEditWouldGoUnnoticedIsRefused() throws Exception {
+        URL classes = compileShop(
+                        "fee", "long fee = ServiceLoader.load(java.util.function.LongSupplier.class).stream().count();")
+                .toUri()
+                .toURL();
+        String message = assertThrows(IllegalArgumentException.class, () -> startShop(ReleaseHistory.EMPTY, classes))
+                .toString();
+        assertTrue(message.contains("ServiceLoader.load uses code that neither"), message);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.kingcobra.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,13 +19,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -39,23 +41,28 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.SensorValue;
+import org.kingcobra.launcher.Launcher;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.Programs;
 
-/** Four processes move from Java 17 to 25, in both ways of docs/how-to/upgrade-java.md. */
-@Tag("nightly") // It starts eighteen JVMs.
+/** Four processes move from Java 17 to 25, as docs/how-to/upgrade-java.md describes. */
+@Tag("nightly") // It starts about twenty JVMs.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class JavaUpgradeIT {
     private static final Duration WAIT = Duration.ofMinutes(4);
+    private static final Path JAVA_17 = Path.of(ChildJvm.HOME);
     private static final String COLD_CHAIN = "com.example.coldchain.ColdChain";
 
     /** Java 17 knows neither the first letter nor the last symbol. */
@@ -67,12 +74,26 @@ class JavaUpgradeIT {
     private final List<ReplicaProcess> replicas = new ArrayList<>();
     private final Map<String, Client> clients = new HashMap<>();
 
-    public record Fold(String text) implements Command<String> {}
+    public record AnyInStock(List<String> items) implements Command<Boolean> {}
 
-    public static final class Folding {
-        public Folding(Definition service) {
-            service.command(Fold.class, (fold, call) -> fold.text().toLowerCase(Locale.ROOT));
+    /** Java 17 runs the inner stream to its end, and Java 25 stops at the first match. */
+    public static final class Depot {
+        public Depot(Definition service) {
+            service.command(
+                    AnyInStock.class,
+                    (order, call) -> Stream.of(order)
+                            .flatMap(each -> Stream.of(each.items())
+                                    .flatMap(List::stream)
+                                    .map(item -> {
+                                        call.require(item.equals("tea"), Refusal.UNKNOWN_ITEM);
+                                        return true;
+                                    }))
+                            .anyMatch(isInStock -> isInStock));
         }
+    }
+
+    public enum Refusal {
+        UNKNOWN_ITEM
     }
 
     JavaUpgradeIT(@TempDir Path folder) {
@@ -88,7 +109,7 @@ class JavaUpgradeIT {
     }
 
     @Test
-    void theColdChainMovesOneReplicaAtATimeUnderLoad() throws IOException {
+    void theColdChainMovesUnderLoadAndItsHistoryIsReplayedInTwoParts() throws IOException {
         Programs.javac(Path.of("../../docs/examples/cold-chain/src/main"), Files.createDirectory(classes()));
         found(COLD_CHAIN);
         Stream.of("shipper", "carrier").forEach(name -> client("authority").call(new MintAmount(10_000_000, id(name))));
@@ -103,38 +124,47 @@ class JavaUpgradeIT {
                     shipments.incrementAndGet();
                 }
             });
-            for (ReplicaProcess replica : replicas) {
-                replica.stop();
-                start(replica, java25, COLD_CHAIN);
-                await().until(replica::isReady);
-                int before = shipments.get();
-                await().until(() -> shipments.get() > before + 20 || load.isDone());
-            }
-            run("govern", "set", "javaRelease=25");
+            await().until(() -> shipments.get() > 20 || load.isDone());
+            run("backup", "--out=" + folder.resolve("early"));
+            switchToJava25(COLD_CHAIN);
+            int before = shipments.get();
+            await().until(() -> shipments.get() > before + 50 || load.isDone());
             isDone.set(true);
             load.join();
         }
-        System.out.println(shipments + " shipments were claimed during the upgrade");
         assertUpgraded();
+        replicas.forEach(ReplicaProcess::stop);
+        auditInTwoParts();
+        convertInTwoParts();
     }
 
     @Test
-    void anUnportableServiceIsRefusedUntilTheWholeGroupSwitches() throws IOException {
-        String service = Folding.class.getName();
+    void aReplicaOnAnotherReleaseStopsBeforeItCanBeConvicted() throws IOException {
+        String service = Depot.class.getName();
+        AnyInStock order = new AnyInStock(List.of("tea", "rum"));
         found(service);
-        assertEquals("\u2c2f", client("alice").call(new Fold("\u2c2f")));
+        assertThrows(RefusedException.class, () -> client("alice").call(order));
 
         ReplicaProcess last = replicas.get(3);
         last.stop();
         start(last, java25, service);
-        assertEnds(last, "String.toLowerCase is not known to agree: use ASCII rules");
-        start(last, Path.of(ChildJvm.HOME), service);
+        assertEnds(last, "start it with Java 17");
+        start(last, JAVA_17, service);
         await().until(last::isReady);
 
+        switchToJava25(service);
+        assertTrue(client("alice").call(order));
+
+        await().until(() -> replicas.stream().allMatch(ReplicaProcess::isReady));
+        last.stop();
+        MoreFiles.deleteDirectoryContents(last.data, RecursiveDeleteOption.ALLOW_INSECURE);
+        start(last, java25, service);
+        assertUpgraded();
+    }
+
+    /** A replica that misses the last votes for the checkpoint stops only when its peers are back. */
+    private void switchToJava25(String service) throws IOException {
         run("govern", "set", "javaRelease=25");
-        // A replica that misses the last votes for the checkpoint stops only when its peers are back.
-        await().until(() -> replicas.stream().anyMatch(ReplicaProcess::hasEnded));
-        var folded = client("alice").submit(new Fold("\u2c2f"));
         List<ReplicaProcess> old = new ArrayList<>(replicas);
         while (!old.isEmpty()) {
             ReplicaProcess stopped = await().until(
@@ -144,13 +174,44 @@ class JavaUpgradeIT {
             start(stopped, java25, service);
             old.remove(stopped);
         }
-        assertEquals("\u2c5f", folded.join().orThrow());
+    }
 
-        await().until(() -> replicas.stream().allMatch(ReplicaProcess::isReady));
-        last.stop();
-        MoreFiles.deleteDirectoryContents(last.data, RecursiveDeleteOption.ALLOW_INSECURE);
-        start(last, java25, service);
-        assertUpgraded();
+    private void auditInTwoParts() throws IOException {
+        String saved = folder.resolve("saved").toString();
+        assertContains("run this again with Java 17", replay(ExitCode.UNPROVEN, java25, "history", history()));
+        String first = replay(ExitCode.UNPROVEN, JAVA_17, "history", history());
+        Matcher advice = Pattern.compile("--to-batch (\\d+) --save-backup FILE").matcher(first);
+        assertTrue(advice.find(), first);
+        replay(ExitCode.OK, JAVA_17, "history", history(), "--to-batch=" + advice.group(1), "--save-backup=" + saved);
+        assertContains("REPRODUCED", replay(ExitCode.OK, java25, "history", history(), "--backup=" + saved));
+    }
+
+    /** Only a history and a backup from before the change have survived. */
+    private void convertInTwoParts() throws IOException {
+        String early = "--from=" + folder.resolve("early");
+        Path middle = folder.resolve("middle");
+        Path late = folder.resolve("late");
+        assertContains("with Java 17", replay(ExitCode.USAGE, java25, "recover", "--rehearse", early));
+        assertContains(
+                "repeat this command with Java 25",
+                replay(ExitCode.OK, JAVA_17, "backup", early, "--history=" + history(), "--out=" + middle));
+        replay(ExitCode.OK, java25, "backup", "--from=" + middle, "--history=" + history(), "--out=" + late);
+        assertTrue(new StoredGroup(late).sequence() > new StoredGroup(middle).sequence());
+        replay(ExitCode.OK, java25, "recover", "--rehearse", "--from=" + late);
+    }
+
+    private String replay(int status, Path java, String command, String... words) throws IOException {
+        List<String> all = new ArrayList<>(List.of(command, "--config=" + groupFile, "--service=" + COLD_CHAIN));
+        all.addAll(List.of(words));
+        return Programs.run(status, jvm(java).command(Launcher.class, all.toArray()));
+    }
+
+    private String history() {
+        return folder.resolve("history-0").toString();
+    }
+
+    private static void assertContains(String expected, String text) {
+        assertTrue(text.contains(expected), text);
     }
 
     private void ship(ClassLoader example, List<ClientId> probes) {
@@ -184,18 +245,20 @@ class JavaUpgradeIT {
                 "--hosts=" + FreeAddresses.hosts(4));
         for (int id = 0; id < 4; id++) {
             replicas.add(new ReplicaProcess(id, groupFile, folder));
-            start(replicas.get(id), Path.of(ChildJvm.HOME), service);
+            start(replicas.get(id), JAVA_17, service);
         }
         await().until(() -> replicas.stream().allMatch(ReplicaProcess::isReady));
         assertTrue(run("govern", "set").contains("javaRelease=17"));
     }
 
     private void start(ReplicaProcess replica, Path java, String service) throws IOException {
-        replica.start(
-                ChildJvm.quick("-Xmx512m", "-Djava.io.tmpdir=" + folder)
-                        .on(java)
-                        .classPath(System.getProperty("java.class.path") + File.pathSeparator + classes()),
-                service);
+        replica.start(jvm(java), service, "--history=" + folder.resolve("history-" + replica.id));
+    }
+
+    private ChildJvm jvm(Path java) {
+        return ChildJvm.quick("-Xmx512m", "-Djava.io.tmpdir=" + folder)
+                .on(java)
+                .classPath(System.getProperty("java.class.path") + File.pathSeparator + classes());
     }
 
     private static void assertEnds(ReplicaProcess replica, String message) {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.launcher.Launcher;
 import org.kingcobra.testing.ChildJvm;
@@ -45,14 +46,11 @@ final class ReplicaProcess {
         start(ChildJvm.plain(JAVA_OPTIONS).with("-Xmx" + heapMebibytes + "m"), VersionedRows.class.getName());
     }
 
-    void start(ChildJvm jvm, String service) throws IOException {
+    void start(ChildJvm jvm, String service, String... options) throws IOException {
+        Stream<String> usual = Stream.of(
+                "replica", "--config=" + config, "--id=" + id, "--monitor=" + monitor, "--service=" + service);
         process = jvm.command(
-                        Launcher.class,
-                        "replica",
-                        "--config=" + config,
-                        "--id=" + id,
-                        "--monitor=" + monitor,
-                        "--service=" + service)
+                        Launcher.class, Stream.concat(usual, Stream.of(options)).toArray())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.Simulation;
@@ -67,7 +66,7 @@ class DeterminismCheckTest {
             reword these sentences | org.kingcobra.bft.Answer.done(note.text()).toString() |
             reword these sentences | "failed: " + Reply.malformed(note.text()) |
             any other exception | f(note) | Object f(Note n) { try { return Long.valueOf(n.text()); } catch (Exception e) { return e.getMessage(); } }
-            regular expression | note.text().split("\\\\b").length |
+            SummaryStatistics | LongStream.of(note.n()).summaryStatistics() |
             iCal4j | f() | @DeterminismExemption("a library") Object f() { return java.time.temporal.WeekFields.of(Locale.getDefault()); }
             Vavr | new PriorityQueue<>(List.of(3, 1, (int) note.n())).toArray()[1] |
             a t-digest | merged | boolean merged; public int quantile() { merged = true; return 0; }
@@ -75,7 +74,7 @@ class DeterminismCheckTest {
             a cache | com.google.common.cache.CacheBuilder.newBuilder().softValues().build().size() |
             an unchecked length | new byte[Math.abs(note.n())].length |
             argument that is not declared | limit | int limit; Probe(Definition d, int n) { this(d); limit = n; }
-            a class whose name | f(note) | Object f(Note n) { try { return n.text().contains("com.") ? Class.forName(n.text()) : 0; } catch (Exception e) { throw new RuntimeException(e); } }
+            ServiceLoader | f(note) | Object f(Note n) { try { return n.text().contains("com.") ? Class.forName(n.text()) : 0; } catch (Exception e) { throw new RuntimeException(e); } }
             Throwable | f(note) | int f(Note n) { try { return n.n(); } catch (Throwable e) { return 0; } }
             recursion | f(note.n()) | int f(int n) { return n <= 0 ? 0 : 1 + f(n - 1); }
             """)
@@ -89,7 +88,7 @@ class DeterminismCheckTest {
             finder = IntStream.rangeClosed(1, row.equals("a plain field") ? 100 : 3)
                             .allMatch(seed -> Simulation.run(Simulation.generate(seed, 4, workload), workload)
                                     .isClean())
-                    ? finderOnAnotherRelease(factory(loader))
+                    ? "nothing"
                     : "the simulator";
         } catch (IllegalArgumentException e) {
             assertContains("is not deterministic", e.toString());
@@ -104,13 +103,6 @@ class DeterminismCheckTest {
         assertContains(
                 "| " + finder + " |",
                 rows.stream().filter(line -> line.contains(row)).findFirst().orElseThrow());
-    }
-
-    private static String finderOnAnotherRelease(Function<Definition, ?> factory) {
-        return DeterminismCheck.unportableCalls(List.of(Services.mount(factory)))
-                        .isPresent()
-                ? "the portability check"
-                : "nothing";
     }
 
     @ParameterizedTest

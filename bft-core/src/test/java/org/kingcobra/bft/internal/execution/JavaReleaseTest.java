@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.AUTHORITY;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.GENESIS;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
@@ -10,7 +9,6 @@ import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,8 +29,9 @@ class JavaReleaseTest {
     /** The first replicas announce these releases. */
     private void announce(int... releases) {
         for (int replica = 0; replica < releases.length; replica++) {
-            ByteString announcement =
-                    group.executor.onJava(releases[replica], Optional.empty()).announcement();
+            ByteString announcement = group.executor
+                    .onJava(releases[replica], /* isShared= */ false)
+                    .announcement();
             group.order(KEYS.get(replica), announcement).orThrow();
         }
     }
@@ -78,16 +77,5 @@ class JavaReleaseTest {
     void replicasInOneJvmHaveNoSuchSetting() {
         announce(0, 0, 0, 0);
         expect(CoreStatus.MALFORMED_COMMAND, set(AUTHORITY, "25"));
-    }
-
-    @Test
-    void onlyUnportableServicesOnAnotherReleaseAreStopped() {
-        assertEquals(
-                Optional.empty(), group.executor.onJava(25, Optional.empty()).refusalOfJava(17));
-        group.executor.onJava(17, Optional.of("of toLowerCase"));
-        assertEquals(Optional.empty(), group.executor.refusalOfJava(0));
-        assertEquals(Optional.empty(), group.executor.refusalOfJava(17));
-        String message = group.executor.refusalOfJava(25).orElseThrow();
-        assertTrue(message.contains("start it with Java 25") && message.endsWith("of toLowerCase"), message);
     }
 }

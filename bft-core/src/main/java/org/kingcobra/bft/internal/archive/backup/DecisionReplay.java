@@ -51,7 +51,9 @@ final class DecisionReplay {
     private final List<StoredHistory> sources;
     private final List<Replayed> done = new ArrayList<>();
     private final NavigableMap<Long, Result> results = new TreeMap<>();
+    private final ReplayJavaCheck java = new ReplayJavaCheck();
     private Path lastSource;
+    private boolean hasStoppedForJava;
 
     DecisionReplay(Restored start, List<StoredHistory> sources) {
         this.start = start;
@@ -64,11 +66,15 @@ final class DecisionReplay {
     /** Makes one pass, and returns whether it has executed a batch. The next pass may know the keys of a newer configuration. */
     boolean advance() throws MalformedStateException {
         int before = done.size();
+        if (before == 0) {
+            allowsNextBatch(); // Restoring the state has run the services too.
+        }
         try {
             for (Decision next : certified().tailMap(executor.sequence(), false).values()) {
                 Message.Decided decided = next.read().get();
                 if (decided.certificate().sequence() != executor.sequence() + 1
-                        || next.membership() != executor.membership().id()) {
+                        || next.membership() != executor.membership().id()
+                        || !allowsNextBatch()) {
                     break;
                 }
                 execute(next, decided.batch());
@@ -77,6 +83,27 @@ final class DecisionReplay {
             throw new MalformedStateException("the given services cannot replay the sources: " + e.getMessage(), e);
         }
         return done.size() > before;
+    }
+
+    /** A change of the Java release ends the replay with a warning, because no source may hold the checkpoint after it. */
+    private boolean allowsNextBatch() throws MalformedStateException {
+        if (java.allowsNextBatch(executor, start.group().rules().checkpointInterval())) {
+            return true;
+        } else if (!java.isAtChange()) {
+            throw new MalformedStateException(java.reason());
+        }
+        hasStoppedForJava = true;
+        start.warnings()
+                .add("The sources hold later batches, which are left out, because " + java.reason()
+                        + ". Clients may have been told that those batches were executed. To keep them, add a backup or"
+                        + " folder from after that change, and use Java " + java.needed()
+                        + ". See docs/how-to/upgrade-java.md.");
+        return false;
+    }
+
+    /** Whether a change of the Java release has kept it from executing a certified batch. */
+    boolean hasStoppedForJava() {
+        return hasStoppedForJava;
     }
 
     /** The certified decisions in the window. Those of retired configurations do not count, because their keys may have leaked. */
@@ -125,12 +152,16 @@ final class DecisionReplay {
                     .filter(batch -> notes.containsKey(batch)
                             && notes.get(batch).stream().noneMatch(this::agrees))
                     .findFirst()
-                    .ifPresent(batch -> start.warnings()
-                            .add("By batch " + batch
-                                    + " the given services have answered differently than the unsigned notes in "
-                                    + source.source() + " say, or have stored other values. After a split, that is"
-                                    + " expected: see " + Split.PAGE + ". Otherwise, if you trust that source, this"
-                                    + " release is the wrong one or the history has forked: do not use the result."));
+                    .ifPresent(
+                            batch -> start.warnings()
+                                    .add(
+                                            "By batch " + batch
+                                                    + " the given services have answered differently than the unsigned notes in "
+                                                    + source.source()
+                                                    + " say, or have stored other values. After a split, that is"
+                                                    + " expected: see " + Split.PAGE
+                                                    + ". Otherwise, if you trust that source, this"
+                                                    + " release or its Java is the wrong one, or the history has forked: do not use the result."));
         }
         List<HeadProto> heads = sources.stream()
                 .filter(source -> source.source().equals(lastSource))

@@ -234,7 +234,8 @@ public final class StoredGroup {
     /**
      * The state after the last certified batch. The mounts must be all of the group's services.
      *
-     * @throws MalformedStateException if no state is certified, the mounts do not fit it, or quorums contradict each other
+     * @throws MalformedStateException if no state is certified, the mounts or this JVM's Java release do not fit it, or
+     *     quorums contradict each other
      */
     public Restored restore(List<Mount> mounts) throws MalformedStateException {
         Restored start = newestCheckpoint(sources, mounts, /* isWhole= */ true);
@@ -244,7 +245,7 @@ public final class StoredGroup {
         }
         Restored state = requireState(replay.state());
         for (StoredHistory each : sources) {
-            if (each.voted() > state.executor().sequence()) {
+            if (each.voted() > state.executor().sequence() && !replay.hasStoppedForJava()) {
                 state.warnings()
                         .add(each.source() + " knows of batches up to " + each.voted()
                                 + ", but no certified decisions lead there. Clients may have been told that those"

@@ -155,6 +155,14 @@ final class HistoryProof {
         });
     }
 
+    /** A quorum's signatures of a checkpoint with this digest. They prove nothing if those keys are retired. */
+    Optional<Certificate> checkpointOf(Digest state) {
+        return checkpoints.stream()
+                .map(SignedHead::certificate)
+                .filter(each -> each.digest().equals(state) && each.isValid(signers(each), SignedKind.CHECKPOINT))
+                .findFirst();
+    }
+
     /** The batches of a lost group that its successor continues. */
     Span upTo(Succession succession) throws HistoryException {
         return new Span(

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
@@ -22,6 +23,7 @@ import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.archive.backup.BackupFile;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
+import org.kingcobra.bft.internal.archive.backup.ReplayJavaCheck;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.archive.backup.Successor;
 import org.kingcobra.bft.internal.archive.history.BatchRangeIndex.Piece;
@@ -38,6 +40,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.model.OperationId;
@@ -106,21 +109,39 @@ public final class HistoryReplay {
         }
     }
 
+    /** The group has run the next batch on another Java release than this JVM's. */
+    public static final class OtherJavaException extends HistoryException {
+        private final transient ReplayJavaCheck refusal;
+
+        OtherJavaException(ReplayJavaCheck refusal) {
+            super(refusal.reason());
+            this.refusal = refusal;
+        }
+
+        public ReplayJavaCheck refusal() {
+            return refusal;
+        }
+    }
+
     private final CertifiedHistory history;
     private final List<Mount> mounts;
     private final Listener listener;
+    private final boolean needsGroupsJava;
+    private final ReplayJavaCheck java = new ReplayJavaCheck();
 
     /** Unlike the common pool, it has a thread for each core. Signatures take most of the time. */
     private final ForkJoinPool verifiers = new ForkJoinPool();
 
-    private HistoryReplay(CertifiedHistory history, List<Mount> mounts, Listener listener) {
+    private HistoryReplay(CertifiedHistory history, List<Mount> mounts, Listener listener, boolean needsGroupsJava) {
+        this.needsGroupsJava = needsGroupsJava;
         this.history = history;
         this.mounts = mounts;
         this.listener = listener;
     }
 
     /**
-     * Executes a history.
+     * Executes a history on any Java release. That is safe for a test or an analysis, because each batch must give the
+     * recorded answers.
      *
      * @param start the state before its first batch; empty for the bootstrap
      * @throws DiffersException if the services give other results
@@ -129,12 +150,52 @@ public final class HistoryReplay {
     public static Result run(
             CertifiedHistory history, Optional<BatchExecutor> start, List<Mount> mounts, Listener listener)
             throws IOException {
-        return new HistoryReplay(history, mounts, listener).runFrom(start);
+        return new HistoryReplay(history, mounts, listener, /* needsGroupsJava= */ false).runFrom(start);
+    }
+
+    /**
+     * As {@link #run}, for a verdict or a backup. A difference is then never due to the Java release.
+     *
+     * @throws OtherJavaException before the first batch that the group has run on another Java release
+     */
+    public static Result runOnGroupsJava(
+            CertifiedHistory history, Optional<BatchExecutor> start, List<Mount> mounts, Listener listener)
+            throws IOException {
+        return new HistoryReplay(history, mounts, listener, /* needsGroupsJava= */ true).runFrom(start);
+    }
+
+    /**
+     * Writes the state at the end of a replay as a backup, from which another replay can continue.
+     *
+     * @throws HistoryException if the folders hold no signed checkpoint of that state
+     */
+    public static void save(Result end, List<Path> folders, List<Mount> mounts, Path file) throws IOException {
+        BatchExecutor state = end.executor();
+        GroupRecord group = GroupRecord.of(end.group()).with(state.configurations(), GroupRecord.servicesOf(mounts));
+        BackupFile.Contents contents = signedState(state, folders, end.group());
+        Digest historyId = end.group().historyId().orElseThrow();
+        BackupFile.write(
+                file,
+                group,
+                new StoredGroup.Restored(state, file, group, historyId, contents, List.of(), Set.of()),
+                contents);
+    }
+
+    private static BackupFile.Contents signedState(BatchExecutor state, List<Path> folders, GroupConfig group)
+            throws IOException {
+        StateImage image = state.snapshot();
+        Certificate signed = new HistoryProof(folders, group, state.sequence(), new Listener() {})
+                .checkpointOf(StoredGroup.digestOf(image.summary(), image.pages()))
+                .orElseThrow(() -> new HistoryException(
+                        "the history holds no signed checkpoint of the state after batch " + state.sequence()
+                                + ": add the history folder of a replica that has stopped at that batch"));
+        return new BackupFile.Contents(Optional.of(new RecoveryResult.Snapshot(signed, image)), List.of(), List.of());
     }
 
     /**
      * Continues a state with the later batches of history folders, for a backup. A history drops the signatures of batches that a
      * checkpoint covers. So the state's executor runs up to the newest checkpoint, whose certificate then covers its snapshot.
+     * A change of the Java release before that checkpoint ends the backup, with a warning.
      */
     public static BackupFile.Contents extend(
             StoredGroup.Restored old, List<Path> folders, GroupConfig group, Consumer<String> warnings)
@@ -148,7 +209,16 @@ public final class HistoryReplay {
         List<HeadProto> heads = new ArrayList<>(old.contents().heads());
         if (later.signedAnswersUntil() > state.sequence()) {
             Certificate signed = later.newest().checkpoint().orElseThrow().certificate();
-            run(later.between(state.sequence() + 1, signed.sequence()), Optional.of(state), List.of(), nobody);
+            try {
+                runOnGroupsJava(
+                        later.between(state.sequence() + 1, signed.sequence()), Optional.of(state), List.of(), nobody);
+            } catch (OtherJavaException e) {
+                BackupFile.Contents untilChange = signedState(state, folders, group);
+                warnings.accept("The history is longer than this backup, because the group has changed its Java release"
+                        + " after batch " + state.sequence() + ". For the rest, repeat this command with Java "
+                        + e.refusal().needed() + ", and with this backup as --from.");
+                return untilChange;
+            }
             StateImage image = state.snapshot();
             snapshot = Optional.of(new RecoveryResult.Snapshot(signed, image));
             decisions.clear();
@@ -246,12 +316,12 @@ public final class HistoryReplay {
             FutureTask<BatchRange> next = new FutureTask<>(() -> readSigned(piece, span.group()));
             verifiers.execute(next);
             for (BatchRange.Step step : steps) {
-                executeBatch(step, executor, span.checkpoint());
+                executeBatch(step, executor, span);
             }
             steps = await(next).steps();
         }
         for (BatchRange.Step step : steps) {
-            executeBatch(step, executor, span.checkpoint());
+            executeBatch(step, executor, span);
         }
     }
 
@@ -265,8 +335,15 @@ public final class HistoryReplay {
         return range;
     }
 
-    private void executeBatch(BatchRange.Step step, BatchExecutor executor, Optional<SignedHead> checkpoint)
+    private void executeBatch(BatchRange.Step step, BatchExecutor executor, HistoryProof.Span span)
             throws HistoryException {
+        boolean isGroupsJava =
+                java.allowsNextBatch(executor, span.group().rules().checkpointInterval());
+        if (needsGroupsJava && !isGroupsJava) {
+            throw new OtherJavaException(java);
+        }
+        String advice =
+                USE_THE_RELEASE + (isGroupsJava ? "" : ". The group has run that batch on Java " + java.needed());
         long sequence = step.after().sequence();
         CallCollector collector = new CallCollector(executor, listener);
         BatchOutcome execution = executor.apply(
@@ -281,21 +358,21 @@ public final class HistoryReplay {
                                     .findFirst()
                                     .map(failure -> " (" + failure.service() + " threw " + failure.thrown() + ")")
                                     .orElse("")
-                            + USE_THE_RELEASE
+                            + advice
                             + (history.hasSignedAnswers(sequence)
                                     ? ""
                                     : ". No quorum has signed these answers yet, so also try another replica's folder"),
                     sequence,
                     calls);
         }
-        if (checkpoint
+        if (span.checkpoint()
                 .filter(signed -> signed.point().sequence() == sequence
                         && !signed.roots().isEmpty()
                         && !signed.roots().equals(executor.stateRoots()))
                 .isPresent()) {
             throw new DiffersException("after batch " + sequence
                     + " the given services have a state that differs from the one that the group signed"
-                    + USE_THE_RELEASE);
+                    + advice);
         }
         listener.executed(execution, calls, executor.agreedTimeMicros());
         StoredGroup.reclaimPages(executor);

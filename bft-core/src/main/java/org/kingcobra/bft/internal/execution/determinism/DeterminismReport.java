@@ -16,7 +16,6 @@ final class DeterminismReport {
     private final ReachedCode reached;
     private final Map<String, String> errors = new LinkedHashMap<>();
     private final Map<String, String> warnings = new LinkedHashMap<>();
-    private final Map<String, Map<String, String>> unportableByProblem = new LinkedHashMap<>();
 
     DeterminismReport(ClassFiles files, ReachedCode reached) {
         this.files = files;
@@ -25,24 +24,7 @@ final class DeterminismReport {
 
     /** Adds a problem, whose advice follows a colon. A problem inside a library belongs to the lines that call it. */
     void add(CodeSite site, String problem, boolean isError) {
-        attribute(isError ? errors : warnings, site, problem);
-    }
-
-    /** Adds a call that ties the service to one Java release. A line may have several. */
-    void addUnportable(CodeSite site, String problem) {
-        attribute(
-                unportableByProblem.computeIfAbsent(files.isOwn(site) ? problem : "", any -> new LinkedHashMap<>()),
-                site,
-                problem);
-    }
-
-    List<String> unportable() {
-        return unportableByProblem.values().stream()
-                .flatMap(findings -> findings.values().stream())
-                .toList();
-    }
-
-    private void attribute(Map<String, String> findings, CodeSite site, String problem) {
+        Map<String, String> findings = isError ? errors : warnings;
         List<CodeSite> trace = reached.trace(site);
         int inLibrary =
                 (int) trace.stream().takeWhile(each -> !files.isOwn(each)).count();

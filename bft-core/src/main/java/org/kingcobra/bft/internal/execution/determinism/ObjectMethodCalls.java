@@ -35,15 +35,12 @@ final class ObjectMethodCalls {
         [+]|[^.]*+[.]toString[(][)]
         java/lang/String(Builder|Buffer)?[.](valueOf|append)[(]Ljava/lang/Object;
         java/util/(Objects|Arrays)[.](toString|deepToString)
-        java/lang/String.format
-        """);
-
-    private static final Pattern FORMATTING = MethodCode.anyOf("""
-        java/lang/(String.format|StringBuilder.insert)
+        java/lang/(String.format|StringBu(ilder|ffer).insert[(]ILjava/lang/Object;)
+        java/io/Print(Stream|Writer).(print(ln)?[(]Ljava/lang/Object;|printf|format)
         com/google/common/base/(Joiner.*[.](join|appendTo)|Strings.lenientFormat)
         """);
-    private static final Pattern HAS_TEXT_OF_RELEASE =
-            Pattern.compile("java/(lang/(Double|Float|Number|Throwable)|.*(Exception|Error))");
+
+    private static final Pattern FORMATTING = Pattern.compile("java/(lang/String|io/Print\\w+).(format|printf)");
 
     /** The result of these calls has the elements of their operands. */
     private static final Pattern CONTAINING = MethodCode.anyOf("""
@@ -98,7 +95,9 @@ final class ObjectMethodCalls {
             return first(types.stream().map(type -> hazardOf(type, generated.name)));
         }
         boolean isHashing = site.calls(HASHING);
-        if ((!isHashing && !site.calls(PRINTING)) || site.flow().isOnlyLogged(site.instruction())) {
+        if ((!isHashing && !site.calls(PRINTING))
+                || site.flow().isLogging(site.instruction())
+                || site.flow().isOnlyLogged(site.instruction())) {
             return Optional.empty();
         }
         if (site.instruction() instanceof MethodInsnNode call && call.getOpcode() == Opcodes.INVOKESPECIAL) {
@@ -111,19 +110,10 @@ final class ObjectMethodCalls {
             }
         }
         addOperands(site, types, new HashSet<>());
-        if (site.signature().startsWith("java/lang/String.format")) {
+        if (site.calls(FORMATTING)) {
             types.removeAll(Set.of("java/lang/Double", "java/lang/Float")); // The format chooses the digits.
         }
         return first(types.stream().map(type -> hazardOf(type, isHashing ? HASH_CODE : TO_STRING)));
-    }
-
-    /** Whether a call may write a floating-point number or an exception, whose texts differ between Java releases. */
-    boolean writesTextOfRelease(CodeSite site) {
-        Set<String> types = new HashSet<>();
-        if (site.calls(FORMATTING) || (site.calls(PRINTING) && !isInObjectMethod(site))) {
-            addOperands(site, types, new HashSet<>());
-        }
-        return types.stream().anyMatch(HAS_TEXT_OF_RELEASE.asMatchPredicate());
     }
 
     /** Evaluates all elements, so that each method is noted as called. */
@@ -144,7 +134,7 @@ final class ObjectMethodCalls {
                 case "java/lang/Double", "java/lang/Float" -> Optional.of(Hazard.DIGITS);
                 case "java/util/Date", "java/sql/Timestamp" -> Optional.of(Hazard.ZONE);
                 case "org/kingcobra/bft/Reply" -> Optional.of(Hazard.WORDING);
-                default -> Optional.empty();
+                default -> hazardOfText(type).filter(any -> !isHash);
             };
         }
         return first(reached.instances(type).stream()
@@ -152,9 +142,15 @@ final class ObjectMethodCalls {
                         .flatMap(this::hazardIn)));
     }
 
+    private static Optional<Hazard> hazardOfText(String type) {
+        return Hazard.of(type + ".toString()").filter(Hazard.STATISTICS_TEXT::equals);
+    }
+
     private Optional<Hazard> hazardIn(MethodCode code) {
         if (code.owner().name.equals("java/lang/Object")) {
             return Optional.of(Hazard.IDENTITY);
+        } else if (!files.isFollowed(code.owner().name) && code.method().name.equals(TO_STRING)) {
+            return hazardOfText(code.owner().name);
         }
         if (called.putIfAbsent(code, Optional.empty()) == null && files.isOwn(code.owner().name)) {
             called.put(
@@ -189,6 +185,9 @@ final class ObjectMethodCalls {
         if (source.getNext() instanceof TypeInsnNode cast && cast.getOpcode() == Opcodes.CHECKCAST) {
             addDeclared(Type.getObjectType(cast.desc).getDescriptor(), null, types);
         }
+        if (CollectedStatistics.areIn(value, reached)) {
+            types.add("java/util/LongSummaryStatistics");
+        }
         if (source instanceof FieldInsnNode access) {
             files.find(files.ownerOf(access)).stream()
                     .flatMap(owner -> owner.fields.stream())
@@ -202,8 +201,6 @@ final class ObjectMethodCalls {
             }
         } else if (source instanceof LdcInsnNode constant && constant.cst instanceof Type) {
             types.add("java/lang/Class");
-        } else if (value.code().method().tryCatchBlocks.stream().anyMatch(block -> block.handler.equals(source))) {
-            types.add("java/lang/Throwable"); // The variable of a catch block.
         } else if (value.isAllocation()) {
             addAllocated(value, types, seen);
         } else if (source.getOpcode() == Opcodes.AALOAD) {

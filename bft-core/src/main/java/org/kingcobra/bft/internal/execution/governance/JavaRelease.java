@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.ClientId;
  * The Java feature release whose results count as correct in this group, such as 17.
  *
  * <p><b>Problem.</b> Some methods of the JDK answer differently in each release, and a replica that answers differently
- * is convicted. So a replica on any other release runs only services that avoid those methods.
+ * is convicted. No list of those methods can be complete, so services run only on this release.
  *
  * <p><b>Rule.</b> On the announcements of a quorum of voters, if no release is recorded: record their median. If the
  * correct voters share a release, a faulty one cannot choose another. Afterwards only a change of the group setting replaces it.

@@ -5,10 +5,10 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 
 /**
- * Keeps a replica from executing a batch on a Java release that could give other results than the group's.
+ * Keeps a replica from executing a batch or a query on another Java release than the group's.
  *
- * <p><b>Problem.</b> If its services are not portable, a replica cannot even replay a batch of another release. So a
- * change of the release must leave nothing to replay.
+ * <p><b>Problem.</b> A replica must not even replay a batch of another release. So a change of the release must leave
+ * nothing to replay.
  *
  * <p><b>Rule.</b> A changed release becomes active at the next possible checkpoint, which is never deferred. Until then
  * each replica submits commands, so that an idle group gets there. A replica that does not fit the active release
@@ -30,31 +30,34 @@ final class JavaReleaseCheck {
 
     /** The replica continues from the genesis or from a stable checkpoint. */
     void restored(BatchExecutor executor) {
-        active = executor.javaRelease();
+        active = executor.activeJavaRelease(config.order().checkpointInterval());
         switchedAt = 0;
     }
 
     /** Follows an executed batch, and returns whether the active release has changed with it. */
     boolean switchesAfter(BatchExecutor executor) {
-        if (active == 0) {
-            active = executor.javaRelease();
-        } else if (active != executor.javaRelease() && config.order().mayCheckpointAt(executor.sequence())) {
-            active = executor.javaRelease();
+        long before = active;
+        active = executor.activeJavaRelease(config.order().checkpointInterval());
+        if (before != 0 && before != active) {
             switchedAt = executor.sequence();
         }
         return switchedAt == executor.sequence();
     }
 
-    boolean allowsNextBatch(BatchExecutor executor) {
-        return executor.refusalOfJava(active).isEmpty();
+    /** Whether the replica may run its services on this state. */
+    boolean allowsExecution(BatchExecutor executor) {
+        return active == 0 || executor.ownJavaRelease() == 0 || active == executor.ownJavaRelease();
     }
 
     /** @throws IncompatibleServicesException if the replica must stop now */
     void check(BatchExecutor executor, long stableSequence) {
-        if (stableSequence >= switchedAt) {
-            executor.refusalOfJava(active).ifPresent(reason -> {
-                throw new IncompatibleServicesException(reason, /* lacksVersion= */ false);
-            });
+        if (stableSequence >= switchedAt && !allowsExecution(executor)) {
+            throw new IncompatibleServicesException(
+                    "after batch " + executor.sequence() + ", the group's javaRelease is " + active
+                            + ", but this replica runs Java " + executor.ownJavaRelease()
+                            + ". Its files are kept: start it with Java " + active
+                            + ". See docs/how-to/upgrade-java.md",
+                    /* lacksVersion= */ false);
         }
     }
 

@@ -47,7 +47,6 @@ import org.kingcobra.bft.internal.archive.history.HistoryUpkeepThreads;
 import org.kingcobra.bft.internal.archive.history.RebuiltBatches;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -295,7 +294,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         boolean isStarted = false;
         try {
             ReleaseFile.check(boots, replica, mounts);
-            replica.runOnJava(Runtime.version().feature(), DeterminismCheck.unportableCalls(mounts));
+            replica.runInOwnJvm();
             endpoint.transport.bind(address);
             GroupClient own =
                     endpoint.open(replica.replies().identity(), OWN_CLIENT, new MemoryBudget(Long.MAX_VALUE), 0);

@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.contract.Chronicle;
@@ -53,6 +57,8 @@ class StoredGroupTest {
     private static final Digest HISTORY = GROUP.genesis().groupId();
     private static final int LARGE_BATCHES = 128;
     private static final int DECISION_KIND = 2;
+    private static final int SHORT_INTERVAL = 32;
+    private static final int OTHER_JAVA = Runtime.version().feature() == 17 ? 25 : 17;
 
     private final Path folder;
 
@@ -116,6 +122,68 @@ class StoredGroupTest {
 
         assertEquals(last, recovered(Optional.of(group), forged, honest));
         assertEquals(last, recovered(Optional.of(group), honest, forged));
+    }
+
+    @Test
+    void aReplayOnAnotherJavaReleaseNamesTheOneThatItNeeds() throws Exception {
+        Path file = backupOnJava(OTHER_JAVA, OTHER_JAVA);
+
+        Exception refusal = assertThrows(
+                MalformedStateException.class, () -> new StoredGroup(file).restore(List.of(Chronicle.MOUNT)));
+
+        assertTrue(refusal.toString().endsWith("run this again with Java " + OTHER_JAVA), refusal::toString);
+    }
+
+    @Test
+    void aReplayEndsWithAWarningAtTheCheckpointThatChangesTheJavaRelease() throws Exception {
+        Path file = backupOnJava(Runtime.version().feature(), OTHER_JAVA);
+
+        StoredGroup.Restored state = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
+
+        assertEquals(SHORT_INTERVAL, state.executor().sequence());
+        assertEquals(1, state.warnings().size());
+        String warning = state.warnings().toString();
+        assertTrue(warning.contains("to Java " + OTHER_JAVA + " after batch " + SHORT_INTERVAL), warning);
+    }
+
+    @Test
+    @Tag("full")
+    void aGroupThatIsRecoveredIntoOneJvmKeepsItsJavaRelease() throws Exception {
+        GroupOptions options = GroupOptions.in(folder.resolve("embedded"));
+        Backups.recover(backupOnJava(Runtime.version().feature(), OTHER_JAVA), 1, options, Chronicle.MOUNT);
+
+        Exception refusal = assertThrows(
+                GroupStartException.class,
+                () -> Replicas.embedded(1, options, Chronicle.MOUNT).close());
+
+        assertTrue(refusal.toString().contains("start it with Java " + OTHER_JAVA), refusal::toString);
+    }
+
+    /** The batches of a group that sets its Java release in batch 2, up to one after its first checkpoint. */
+    private Path backupOnJava(int founded, int changed) throws IOException {
+        GroupConfig.Rules usual = GROUP.rules();
+        var rules = new GroupConfig.Rules(
+                usual.window(),
+                SHORT_INTERVAL,
+                usual.clientsMax(),
+                usual.rememberedBytesMax(),
+                usual.pageBytes(),
+                usual.batchEnvelopesMax(),
+                usual.envelopeBytesMax(),
+                usual.storedMebibytesMax());
+        var group = new GroupRecord(GROUP.genesis(), rules);
+        Path file = folder.resolve("backup");
+        try (var out = new BackupFile.Writer(file, group, HISTORY, List.of())) {
+            var log = new DecisionLog(group, out);
+            log.order(
+                    REPLICA, log.executor.onJava(founded, /* isShared= */ false).announcement());
+            log.order(REPLICA, CoreCommands.changeSetting("javaRelease", Integer.toString(changed)));
+            while (log.executor.sequence() <= SHORT_INTERVAL) {
+                log.decide(Batch.EMPTY);
+            }
+            out.finish();
+        }
+        return file;
     }
 
     /** A replica omits a decision's digest. A forger can write it, and it is then parsed as a slice of the entry. */

@@ -52,7 +52,7 @@ class DeterminismRulesTest {
                     held = sets.get(0);
                     service.command(Ask.class, (ask, call) -> "" + (ANSWER));
                 }
-                MEMBERS
+                MEMBERS static int run(java.util.concurrent.Callable<?> any) { return 0; }
                 public static Mount mount() {
                     var given = Set.of("a", "b");
                     var all = List.of(given);
@@ -66,13 +66,16 @@ class DeterminismRulesTest {
             kotlin.time | Clock | interface System { static int now() { return 0; } }
             kotlin.uuid | Uuid | interface Companion { static int random() { return 0; } }
             kotlin.io | FilesKt | static String readText(java.io.File file) { return ""; }
+            kotlin.io | TextStreamsKt | static byte[] readBytes(java.net.URL url) { return null; }
+            kotlin.reflect.full | KClasses | static int createInstance() { return 0; }
             kotlin.collections | CollectionsKt | static List<?> shuffled(Iterable<?> all) { return null; } \
                 static List<?> sorted(Iterable<?> all) { return null; } \
                 static HashSet<?> toHashSet(Iterable<?> all) { return null; }
             com.library | Text | static Set<String> words() { return Set.of("a", "b"); } \
                 static Object first(Set<?> all) { return all.iterator().next(); } \
                 static String upper(String text) { assert text != null; return text.toUpperCase() + words(); } \
-                static String fold(String text) { return text.toLowerCase(Locale.ROOT); } \
+                static Object load(Class<?> type) { return ServiceLoader.load(type).findFirst().isPresent(); } \
+                static Object read(java.net.URL url) { try { return url.openStream(); } catch (Exception e) { return 0; } } \
                 static long stamp() { return System.nanoTime() + System.currentTimeMillis(); }
             """;
 
@@ -113,11 +116,6 @@ class DeterminismRulesTest {
         return IntStream.range(0, idioms.size())
                 .mapToObj(i -> DynamicTest.dynamicTest(idioms.get(i).toString(), () -> {
                     String verdict = verdict("Idiom" + i);
-                    if (verdict.equals("passes")) {
-                        verdict += DeterminismCheck.unportableCalls(List.of(mount("Idiom" + i)))
-                                .map(calls -> " on one release: " + calls)
-                                .orElse(" on every release");
-                    }
                     String expected = idioms.get(i).get(0);
                     assertTrue(verdict.contains(expected), idioms.get(i) + ": " + verdict);
                 }));
