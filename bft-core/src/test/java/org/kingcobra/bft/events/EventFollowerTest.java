@@ -39,6 +39,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 
+@SuppressWarnings("SameNameButDifferent") // A client matches an event by its simple name.
 class EventFollowerTest {
     private static final Mount PLAIN = Diary.mount(service -> {});
 
@@ -338,6 +339,7 @@ class EventFollowerTest {
     }
 
     /** A client that names only the type without a guard. */
+    @SuppressWarnings("UnusedNestedClass") // The follower finds the case by reflection.
     private interface Rival {
         sealed interface Change {}
 

@@ -117,17 +117,18 @@ class ArchitectureTest {
             log: bft message order state store wire
             receipt: wire
             envelope: bft crypto membership state untyped wire
+            breaker: crypto envelope membership schema state status
             session: bft envelope membership state untyped wire
             governance: admin authority bft crypto envelope membership message schema session state status store typed untyped wire
-            execution: admin bft crypto envelope governance membership message order pool receipt schema service session state status store typed untyped wire
+            execution: admin bft breaker crypto envelope governance membership message order pool receipt schema service session state status store typed untyped wire
             client: admin bft crypto envelope execution membership message receipt session status typed untyped wire
             testing: authority bft client crypto envelope events execution history idempotency membership message receipt runtime schema service state status untyped verify wire
-            replica: bft crypto envelope execution governance log membership message order pool session state status transfer untyped wire
-            backup: admin bft crypto envelope execution governance log membership message receipt schema state transfer wire
+            replica: bft breaker crypto envelope execution governance log membership message order pool schema session state status transfer untyped wire
+            backup: admin bft breaker crypto envelope execution governance log membership message receipt replica schema state status transfer wire
             verify: authority backup bft crypto envelope execution idempotency log membership message receipt schema status untyped wire
-            history: backup bft crypto envelope execution log membership message order receipt state transfer untyped verify wire
+            history: backup bft breaker crypto envelope execution log membership message order receipt schema state status transfer untyped verify wire
             net: bft crypto wire
-            runtime: admin backup bft client crypto envelope events execution history log logging membership message net order pool replica state status transfer untyped verify wire
+            runtime: admin backup bft breaker client crypto envelope events execution history log logging membership message net order pool replica state status transfer untyped verify wire
             observe: admin bft idempotency runtime schema status untyped
             metrics: admin bft idempotency observe schema status typed
             embedded: bft client crypto determinism execution membership net replica runtime state status typed untyped wire

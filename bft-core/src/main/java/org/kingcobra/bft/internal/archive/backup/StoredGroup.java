@@ -242,7 +242,8 @@ public final class StoredGroup {
     /**
      * The state after the last certified batch. The mounts must be all of the group's services.
      *
-     * @throws MalformedStateException if no state is certified, the mounts do not fit it, or quorums contradict each other
+     * @throws MalformedStateException if no state is certified, the mounts or this JVM's Java release do not fit it, or
+     *     quorums contradict each other
      */
     public Restored restore(List<Mount> mounts) throws MalformedStateException {
         return restore(mounts, Long.MAX_VALUE, HandlerObserver.NONE);
@@ -260,7 +261,9 @@ public final class StoredGroup {
         Restored state = requireState(replay.state());
         state.executor().observedBy(HandlerObserver.NONE);
         for (StoredHistory each : sources) {
-            if (each.voted() > state.executor().sequence() && state.executor().sequence() < lastBatch) {
+            if (each.voted() > state.executor().sequence()
+                    && state.executor().sequence() < lastBatch
+                    && !replay.hasStoppedForJava()) {
                 state.warnings()
                         .add(each.source() + " knows of batches up to " + each.voted()
                                 + ", but no certified decisions lead there. Clients may have been told that those"
