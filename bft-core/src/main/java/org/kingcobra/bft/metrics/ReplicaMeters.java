@@ -71,19 +71,23 @@ public final class ReplicaMeters implements MeterBinder {
         bindAnnounced(registry);
     }
 
-    /** Binds the meters that the replica announces while it runs. */
-    private void bindAnnounced(MeterRegistry registry) {
+    private Map<Phase, Timer> phaseTimers(MeterRegistry registry) {
         // The buckets range from 100 us to 13 s.
         Duration[] buckets = IntStream.range(0, 18)
                 .mapToObj(power -> Duration.ofNanos(100_000L << power))
                 .toArray(Duration[]::new);
-        Map<Phase, Timer> timers = Maps.toMap(
+        return Maps.toMap(
                 EnumSet.allOf(Phase.class),
                 phase -> Timer.builder("kingcobra.phase")
                         .description("Time in a phase of ordering")
                         .serviceLevelObjectives(buckets)
                         .tags(tags.and("phase", word(phase)))
                         .register(registry));
+    }
+
+    /** Binds the meters that the replica announces while it runs. */
+    private void bindAnnounced(MeterRegistry registry) {
+        Map<Phase, Timer> timers = phaseTimers(registry);
         metrics.listen(new ReplicaMetrics.MetricsListener() {
             private final Set<Integer> peers = ConcurrentHashMap.newKeySet();
             private final Set<String> stores = ConcurrentHashMap.newKeySet();

@@ -57,7 +57,7 @@ public final class OpenBreakers {
         liftedUpTo.set(old.liftedUpTo.get());
     }
 
-    /** @param version the active version of the breaker's service */
+    /** Opens a breaker, which lasts while this version of its service is active. */
     public void open(Breaker breaker, int version) {
         entries.put(keyOf(breaker), new Entry(breaker, version));
         lastOpenedAt.set(breaker.batch());
