@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.List;
@@ -75,7 +77,7 @@ public final class LimitedReplay implements HandlerWatchdog.Owner {
         watchdog.start(() -> {});
         try {
             ServiceThread.ordinary(0, replay, NetworkDriver.NONE).start();
-            return Uninterruptibles.getUninterruptibly(result);
+            return requireNonNull(Uninterruptibles.getUninterruptibly(result));
         } catch (ExecutionException e) {
             Throwable thrown = e.getCause() == null ? e : e.getCause();
             Throwables.throwIfInstanceOf(thrown, GivenUp.class);

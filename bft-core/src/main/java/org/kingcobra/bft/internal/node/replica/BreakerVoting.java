@@ -221,7 +221,9 @@ public final class BreakerVoting {
                 adopt(signed);
             }
         } else if (signed.signatures().size() == 1
-                && current.key(peer).filter(signed.signatures()::containsKey).isPresent()) {
+                && current.key(peer)
+                        .filter(signed.signatures().firstKey()::equals)
+                        .isPresent()) {
             answerVote(peer, ruling);
             collect(signed);
         }
