@@ -6,8 +6,10 @@ import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.group.FaultFreeRuns;
+import org.kingcobra.sim.internal.group.OutageRuns;
 import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.group.SlowDiskRuns;
+import org.kingcobra.sim.internal.group.StarvationRuns;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.SwarmParameters;
 import org.kingcobra.sim.internal.shrink.Shrinker;
@@ -40,6 +42,8 @@ public final class Simulation {
 
     private static final int ONE_IN_SIGNS_FOR_REAL = 100;
     private static final int ONE_IN_HAS_EMPTY_FOLDERS = 4;
+    private static final int ONE_IN_STARVES = 4;
+    private static final int ONE_IN_HAS_OUTAGE = 5;
 
     /** In a third of the schedules, several instances share each client's key. */
     private static final List<Integer> INSTANCES = List.of(1, 1, 1, 1, 2, 3);
@@ -109,6 +113,12 @@ public final class Simulation {
         RandomStream disk = RandomStream.named(seed, "slow disk");
         if (geography.isNone() && SlowDiskRuns.suits(generated) && disk.below(8) == 0) {
             return SlowDiskRuns.of(generated, disk);
+        }
+        RandomStream leaders = RandomStream.named(seed, "faulty leaders");
+        if (geography.isNone() && StarvationRuns.suits(generated) && leaders.below(ONE_IN_STARVES) == 0) {
+            return StarvationRuns.of(generated, leaders);
+        } else if (geography.isNone() && OutageRuns.suits(generated) && leaders.below(ONE_IN_HAS_OUTAGE) == 0) {
+            return OutageRuns.of(generated, leaders);
         }
         return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0
                 ? FaultFreeRuns.of(generated)

@@ -54,7 +54,9 @@ public enum InvariantId {
     PEER_BUDGETS("a replica pauses a peer that floods it, and never a correct one"),
     BREAKERS_ARE_AGREED(
             "correct replicas open the same circuit breakers in each batch, and none runs an endless handler without a limit"),
-    NO_GAIN_BY_DELAY("an honest participant that acts within its running time gets what the rules promise");
+    NO_GAIN_BY_DELAY("an honest participant that acts within its running time gets what the rules promise"),
+    LEADER_SHARE("with timely links, faulty replicas lead for at most their share of the time, plus a margin"),
+    RUNNING_TIME("running time exceeds the time with a working quorum by at most 90 s for each outage");
 
     private final String statement;
 

@@ -74,5 +74,9 @@ public enum Behavior {
     /** Drops each request. As leader it orders only the envelopes that followers forward. */
     DROPS_REQUESTS,
     /** Sends one peer hundreds of large batches, chunks or proposals that it has not asked for. */
-    FLOODER
+    FLOODER,
+    /** As leader withholds batches from the replicas that lead next, and offers them decisions that it never sends. */
+    STARVER,
+    /** Keeps the clock readings of an outage, and as the next leader orders them between false ones of its own. */
+    READING_HOARDER
 }

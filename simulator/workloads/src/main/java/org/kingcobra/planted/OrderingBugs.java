@@ -176,7 +176,11 @@ final class OrderingBugs {
                 bug(
                         "silent-new-leader-waited-for",
                         "a leader that does not start its regency is never replaced",
-                        in("FailureDetector", "return timeout.startByMicros();", "return NEVER;")));
+                        in("FailureDetector", "return timeout.startByMicros();", "return NEVER;")),
+                bug(
+                        "starved-leader-loses-its-turn",
+                        "a replica that a faulty leader starves fetches from one peer at a time, and answers no PING",
+                        in("StarvationGuard", "isAbsent = reportedByOneCorrect < 0", "isAbsent = true")));
     }
 
     static List<PlantedBug> reads() {

@@ -136,6 +136,13 @@ final class RecoveryBugs {
 
     static List<PlantedBug> restoring() {
         return List.of(
+                bug(
+                        "retired-keys-outbid-a-checkpoint",
+                        "a recovery takes the checkpoint of the latest batch, also if retired keys have signed it",
+                        new Edit(
+                                "org.kingcobra.bft.internal.archive.backup.StoredGroup",
+                                "Comparator.comparingLong(StoredHistory::configurationOf).thenComparingLong(Certificate::sequence)",
+                                "Comparator.comparingLong(Certificate::sequence)")),
                 bug( // The memory engine of RheaKV 1.3.15 does this, so a deleted key comes back.
                         "transfer-keeps-removed-entries",
                         "a transferred state is merged into the replica's own, so removed entries stay",

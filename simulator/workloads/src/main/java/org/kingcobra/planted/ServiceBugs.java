@@ -399,12 +399,23 @@ final class ServiceBugs {
                         "an outage of the group uses up the delay of `call.after`",
                         in("execution.AgreedTime", "isOutage && !isManual", "false")),
                 bug(
+                        "kept-reading-confirms",
+                        "a clock reading from before or during an outage confirms the time at which it is ordered",
+                        in(
+                                "execution.AgreedTime",
+                                "Math.min(nextMicros, LongMath.saturatedSubtract(readingMicros, ageMicros))",
+                                "nextMicros")),
+                bug(
                         "one-queue-for-all",
                         "the due work of all services waits in one queue",
                         in(
                                 "execution.DueWorkRunner",
                                 "return spent.getOrDefault(next.owner, 0L);",
-                                "return STEPS_MAX;")));
+                                "return STEPS_MAX;")),
+                bug(
+                        "one-owner-takes-the-budget",
+                        "one owner's due work may take the whole budget of a clock reading, whatever the others need",
+                        in("execution.DueWorkRunner", "STEPS_MAX / spent.size()", "STEPS_MAX")));
     }
 
     private static Edit in(String type, String shipped, String planted) {

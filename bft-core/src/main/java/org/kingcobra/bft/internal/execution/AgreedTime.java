@@ -24,8 +24,11 @@ import org.kingcobra.bft.model.GroupSize;
  * <ul>
  *   <li>It is longer than the gap between the readings of a running group.
  *   <li>Fewer than f+1 voters have recently confirmed agreed time. After an outage, f faulty replicas and one correct reading
- *       can lead agreed time to the present in small steps. That correct reading is far ahead, so it confirms none of them.
+ *       can lead agreed time to the present in small steps. No correct voter confirms those steps.
  * </ul>
+ *
+ * <p>A reading confirms only the agreed time that its signer had seen, and only if that time was fresh by the signer's
+ * clock. A faulty leader therefore gains nothing by keeping readings from before or during an outage for later.
  *
  * @param clocks by voter, in the order of replica ids
  * @param nowMicros microseconds since the epoch; 0 until f+1 replicas have reported their clocks
@@ -51,7 +54,7 @@ public record AgreedTime(List<VoterClock> clocks, long nowMicros, long outageMic
      *
      * @param micros {@link #NONE} before the first reading
      * @param gapSeconds the longest step that the voter expects of a running group, or {@link #NO_OUTAGES}
-     * @param confirmedMicros agreed time after its latest reading that was at most one gap ahead
+     * @param confirmedMicros the latest agreed time that it has seen while its clock was at most one gap ahead
      */
     public record VoterClock(long micros, int gapSeconds, long confirmedMicros) {
         static final VoterClock UNREAD = new VoterClock(NONE, NO_OUTAGES, NONE);
@@ -70,15 +73,21 @@ public record AgreedTime(List<VoterClock> clocks, long nowMicros, long outageMic
         return new AgreedTime(Collections.nCopies(size.n(), VoterClock.UNREAD), 0, 0);
     }
 
-    /** After one more reading: the maximum of the time so far and the (f+1)-th largest of the latest readings. */
-    public AgreedTime after(int voter, long readingMicros, int gapSeconds) {
+    /**
+     * After one more reading: the maximum of the time so far and the (f+1)-th largest of the latest readings.
+     *
+     * @param ageMicros how far the signer's clock was ahead of the agreed time in its state; negative if it was behind
+     */
+    public AgreedTime after(int voter, long readingMicros, int gapSeconds, long ageMicros) {
         List<VoterClock> next = new ArrayList<>(clocks);
         next.set(voter, new VoterClock(readingMicros, gapSeconds, clocks.get(voter).confirmedMicros));
         long nextMicros = Math.max(nowMicros, reachedByOneCorrect(next, VoterClock::micros));
         long gapMicros =
                 TimeUnit.SECONDS.toMicros(Math.max(GAP_SECONDS_MIN, reachedByOneCorrect(next, VoterClock::gapSeconds)));
-        if (LongMath.saturatedSubtract(readingMicros, nextMicros) <= gapMicros) {
-            next.set(voter, new VoterClock(readingMicros, gapSeconds, nextMicros));
+        long seenMicros = Math.min(nextMicros, LongMath.saturatedSubtract(readingMicros, ageMicros));
+        if (LongMath.saturatedSubtract(readingMicros, seenMicros) <= gapMicros
+                && seenMicros > clocks.get(voter).confirmedMicros) {
+            next.set(voter, new VoterClock(readingMicros, gapSeconds, seenMicros));
         }
         long stepMicros = nextMicros - nowMicros;
         boolean isManual = next.stream().allMatch(clock -> clock.micros < nextMicros || clock.gapSeconds == NO_OUTAGES);

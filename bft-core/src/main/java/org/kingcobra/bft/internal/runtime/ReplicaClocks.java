@@ -16,7 +16,6 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.AgreedTime;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.node.replica.ClockVerdict;
@@ -82,7 +81,8 @@ public final class ReplicaClocks {
         if (isStopped || periodNanos == 0 || nowNanos - lastReportNanos < periodNanos) {
             return;
         }
-        long readingMicros = readClock();
+        ClockVerdict verdict = readClock();
+        long readingMicros = verdict.reportedMicros();
         if (!lastReport.stream().allMatch(CompletableFuture::isDone)) {
             return;
         }
@@ -93,7 +93,7 @@ public final class ReplicaClocks {
         if (isReplaying || schedule.isDue(micros(nowNanos), readingMicros, newestState(), worked)) {
             lastReportNanos = nowNanos;
             schedule.reported(micros(nowNanos), readingMicros);
-            reportUnlessClosed(readingMicros);
+            reportUnlessClosed(verdict);
         }
     }
 
@@ -145,9 +145,9 @@ public final class ReplicaClocks {
         reportUnlessClosed(readClock());
     }
 
-    private void reportUnlessClosed(long readingMicros) {
+    private void reportUnlessClosed(ClockVerdict verdict) {
         try {
-            lastReport = report(readingMicros);
+            lastReport = report(verdict);
         } catch (GroupClosedException | GroupStoppedException e) {
             LOG.debug("the group ended before its replicas could report their clocks");
         }
@@ -157,8 +157,8 @@ public final class ReplicaClocks {
         return report(readClock());
     }
 
-    private List<CompletableFuture<Reply>> report(long readingMicros) {
-        ByteString reading = CoreCommands.clockReading(readingMicros, periodMicros());
+    private List<CompletableFuture<Reply>> report(ClockVerdict verdict) {
+        ByteString reading = verdict.command(periodMicros());
         return replicas.stream()
                 .filter(ReplicaHandle::isRunning)
                 .map(replica -> replica.submitAsReplica(reading))
@@ -175,8 +175,8 @@ public final class ReplicaClocks {
         checkState(standing != Standing.WITHHELD, problem);
     }
 
-    /** The time to report. */
-    private long readClock() {
+    /** Reads the state before the clock, so that a pause in between cannot make agreed time look fresh. */
+    private ClockVerdict readClock() {
         long loggedSequence =
                 replicas.stream().mapToLong(ReplicaHandle::executed).max().orElse(0);
         StateTime newest = newestState();
@@ -190,7 +190,7 @@ public final class ReplicaClocks {
             logChange(verdict.standing(), readingMicros, isWithheld ? verdict.reportedMicros() : newest.agreedMicros());
             sample(verdict.reportedMicros());
         }
-        return verdict.reportedMicros();
+        return verdict;
     }
 
     /** A new group has no time to compare with. If it lasts beyond this process, the machine's clock checks the program's. */

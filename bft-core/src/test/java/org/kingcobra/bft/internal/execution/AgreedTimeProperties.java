@@ -31,7 +31,7 @@ class AgreedTimeProperties {
         for (Reading reading : readings) {
             int replica = reading.replica % n;
             latest.set(replica, reading.micros);
-            AgreedTime next = time.after(replica, reading.micros, 10);
+            AgreedTime next = time.after(replica, reading.micros, 10, 0);
             assertTrue(next.nowMicros() >= time.nowMicros());
             assertEquals(
                     Math.max(time.nowMicros(), reachedByAtLeast(new GroupSize(n).f() + 1, latest)), next.nowMicros());
@@ -60,7 +60,7 @@ class AgreedTimeProperties {
             long reported = falsehoods
                     ? Math.max(reading.micros, Long.MAX_VALUE - 1_000 + Math.floorMod(reading.micros, 1_000))
                     : reading.micros;
-            time = time.after(replica, reported, 10);
+            time = time.after(replica, reported, 10, 0);
             largestCorrect = falsehoods ? largestCorrect : Math.max(largestCorrect, reported);
             assertTrue(time.nowMicros() <= largestCorrect);
         }
@@ -74,7 +74,7 @@ class AgreedTimeProperties {
         List<Long> correct = new ArrayList<>(Collections.nCopies(n - f, AgreedTime.NONE));
         for (Reading reading : readings) {
             int replica = f + reading.replica % (n - f); // The faulty replicas report nothing.
-            time = time.after(replica, reading.micros, 10);
+            time = time.after(replica, reading.micros, 10, 0);
             correct.set(replica - f, reading.micros);
         }
         assertTrue(time.nowMicros() >= Collections.min(correct));
@@ -88,10 +88,10 @@ class AgreedTimeProperties {
         long correctMicros = 1;
         for (Reading accident : accidents) {
             int replica = accident.replica % n;
-            time = f > 0 ? time.after(replica, accident.micros, 10) : time;
+            time = f > 0 ? time.after(replica, accident.micros, 10, 0) : time;
             for (int reported = 0; reported < n; reported++) {
                 correctMicros++;
-                time = time.after((replica + reported) % n, correctMicros, 10);
+                time = time.after((replica + reported) % n, correctMicros, 10, 0);
                 assertTrue(time.nowMicros() <= correctMicros, time + " at " + correctMicros);
             }
             assertTrue(time.nowMicros() > correctMicros - n, time + " at " + correctMicros);
@@ -104,12 +104,13 @@ class AgreedTimeProperties {
         int f = new GroupSize(n).f();
         AgreedTime time = AgreedTime.none(new GroupSize(n));
         for (int faulty = 0; faulty < f; faulty++) {
-            time = time.after(faulty, isAhead ? Long.MAX_VALUE : 0, gapSeconds);
+            time = time.after(faulty, isAhead ? Long.MAX_VALUE : 0, gapSeconds, 0);
         }
         long outageMicros = 0;
         for (long second = 0; second < 300; second += 3) {
             for (int correct = f; correct < (second % 60 == 0 ? n : 2 * f + 1); correct++) {
-                time = time.after(correct, ((n - correct) * 3_600L + second) * SECOND, 10);
+                long micros = ((n - correct) * 3_600L + second) * SECOND;
+                time = time.after(correct, micros, 10, micros - time.nowMicros());
             }
             outageMicros = second == 0 ? time.outageMicros() : outageMicros;
         }
@@ -123,24 +124,58 @@ class AgreedTimeProperties {
         int f = new GroupSize(n).f();
         AgreedTime time = AgreedTime.none(new GroupSize(n));
         for (int voter = 0; voter < n; voter++) {
-            time = time.after(voter, 3_600 * SECOND, 10);
+            time = time.after(voter, 3_600 * SECOND, 10, 0);
         }
         for (long second = 3_600; second < 7_200; second += stepSeconds) {
             for (int faulty = 0; faulty < f; faulty++) {
-                time = time.after(f + faulty, 7_200 * SECOND, 10).after(faulty, second * SECOND, gapSeconds);
+                time = time.after(f + faulty, 7_200 * SECOND, 10, 0).after(faulty, second * SECOND, gapSeconds, 0);
             }
         }
-        time = time.after(2 * f, 7_200 * SECOND, 10);
+        time = time.after(2 * f, 7_200 * SECOND, 10, 0);
         assertEquals(7_200 * SECOND, time.nowMicros());
+        assertTrue(time.nowMicros() - time.outageMicros() <= 90 * SECOND, time.toString());
+    }
+
+    /**
+     * The correct replicas sign readings throughout an outage of an hour, at any rate, as after restarts. A faulty leader orders
+     * one of each at every few of its own steps, so that it may keep those of the first seconds for later.
+     */
+    @Property
+    void readingsThatWereKeptThroughAnOutageConfirmNothing(
+            @ForAll("sizes") int n,
+            @ForAll @IntRange(min = 1, max = 20_000) int signedEveryMillis,
+            @ForAll @IntRange(min = 1, max = 8) int stepsPerReading) {
+        int f = new GroupSize(n).f();
+        long begin = 3_600 * SECOND;
+        long end = 2 * begin;
+        AgreedTime time = AgreedTime.none(new GroupSize(n));
+        for (int voter = 0; voter < n; voter++) {
+            time = time.after(voter, begin, 10, 0);
+        }
+        for (int correct = f; correct < 2 * f; correct++) {
+            time = time.after(correct, end, 10, end - begin);
+        }
+        long signed = begin;
+        for (int step = 1; f > 0 && step < 400; step++) {
+            long micros = begin + 9 * step * SECOND;
+            time = time.after(0, micros, 10, 0);
+            if (step % stepsPerReading == 0) {
+                signed = Math.min(micros, signed + 1_000L * signedEveryMillis);
+                for (int correct = 2 * f; correct < n; correct++) {
+                    time = time.after(correct, signed, 10, signed - begin);
+                }
+            }
+            assertEquals(micros, time.nowMicros());
+        }
         assertTrue(time.nowMicros() - time.outageMicros() <= 90 * SECOND, time.toString());
     }
 
     @Example
     void aLongClockPeriodStretchesTheGapAndAManualClockHasNone() {
         AgreedTime start = AgreedTime.none(new GroupSize(1));
-        assertEquals(0, start.after(0, 75 * SECOND, 75).outageMicros());
-        assertEquals(76 * SECOND, start.after(0, 76 * SECOND, 75).outageMicros());
-        assertEquals(0, start.after(0, Long.MAX_VALUE, AgreedTime.NO_OUTAGES).outageMicros());
+        assertEquals(0, start.after(0, 75 * SECOND, 75, 0).outageMicros());
+        assertEquals(76 * SECOND, start.after(0, 76 * SECOND, 75, 0).outageMicros());
+        assertEquals(0, start.after(0, Long.MAX_VALUE, AgreedTime.NO_OUTAGES, 0).outageMicros());
     }
 
     @Provide

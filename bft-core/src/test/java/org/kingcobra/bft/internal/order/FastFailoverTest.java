@@ -113,7 +113,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void aLeaderThatLagsAWholeWindowAnswersNoPing() {
+    void anAbsentLeaderThatLagsAWholeWindowAnswersNoPing() {
         TestReplica node = replica(0);
         assertEquals(List.of("Pong >1"), sent(node.receive(1, new Message.Ping(1))));
         assertEquals(List.of(), sent(node.receive(1, new Message.Ping(2))));

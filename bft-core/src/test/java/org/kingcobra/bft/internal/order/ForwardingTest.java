@@ -189,7 +189,7 @@ class ForwardingTest {
     void onlyAnExecutedOperationRestartsTheTimerOfAnUnfinishedEnvelope(boolean hasProgressed) {
         Batch batch = TestReplica.batch("1 long");
         ClientId key = new ClientId(Digest.ZERO.bytes());
-        EnvelopeWork work = new EnvelopeWork(batch.digests().get(0), key, key, 6, 1_000, hasProgressed, false);
+        EnvelopeWork work = new EnvelopeWork(batch.digests().get(0), key, 6, 1_000, hasProgressed, false);
         watch(follower.submit("1 long"));
         for (int now = 1; now <= TIMEOUT_MILLIS; now++) {
             advanceTo(now);

@@ -251,7 +251,7 @@ class RequestPoolTest {
         leader.executeOne();
         Request withdrawal = request("withdrawals of a");
         leader.pool.add(withdrawal, 1);
-        EnvelopeWork work = new EnvelopeWork(withdrawal.digest(), id("a"), id("a"), 16, 0, true, true);
+        EnvelopeWork work = new EnvelopeWork(withdrawal.digest(), id("a"), 16, 0, true, true);
 
         leader.pool.executed(2, List.of(withdrawal.digest()), List.of(work), 2);
 

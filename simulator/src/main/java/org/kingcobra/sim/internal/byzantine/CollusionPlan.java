@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -56,6 +58,9 @@ public final class CollusionPlan {
         }
     }
 
+    /** The replicas that starve their successors together. */
+    final Set<Integer> starvers = new TreeSet<>();
+
     private final RandomStream random;
     private final TreeMap<Integer, Collusion> colluders = new TreeMap<>();
     private final Map<Slot, Split> splits = new LinkedHashMap<>();
@@ -70,6 +75,7 @@ public final class CollusionPlan {
 
     /** Forgets all colluders, because their ids may pass to honest replicas. */
     public void clearColluders() {
+        starvers.clear();
         colluders.clear();
     }
 

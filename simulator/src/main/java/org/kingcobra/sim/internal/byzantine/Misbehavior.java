@@ -71,6 +71,8 @@ interface Misbehavior {
             case UNSIGNED_REPLIES -> new RoutingFaults.UnsignedReplies();
             case DROPS_REQUESTS -> new RoutingFaults.DroppedRequests();
             case FLOODER -> new PeerFlood(context);
+            case STARVER -> new Starvation(context);
+            case READING_HOARDER -> new ReadingHoard(context);
             case COLLUSION -> Collusion.joined(context);
         };
     }

@@ -89,7 +89,7 @@ public final class LeaderTermCheck implements Check {
         }
     }
 
-    /** A leader that is a window behind cannot propose, so it counts as silent and loses its turn before its SYNC. */
+    /** A leader that has long been a window behind counts as silent, and loses its turn before its SYNC. */
     private boolean isLagging(Slot turn) {
         return newestSequence - executedSequences.getOrDefault(context.leader(turn), newestSequence)
                 >= context.settings().window();

@@ -6,7 +6,6 @@ import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.node.replica.ClockVerdict;
@@ -124,16 +123,16 @@ final class ClockReporter {
             schedule.reported(periods * periodMicros(), epochMicros);
             hasWorked = false;
             lastReading = clock.nowMicros();
-            send(node, epochMicros);
+            send(node, verdict);
         }
     }
 
-    private void send(ReplicaNode node, long reading) {
+    private void send(ReplicaNode node, ClockVerdict verdict) {
         lastOperation = Math.max(
                 lastOperation + 1, node.executor().firstFreeOperation(identity().id()));
-        ByteString command = CoreCommands.clockReading(reading, group.session().clockPeriodMicros());
+        ByteString command = verdict.command(group.session().clockPeriodMicros());
         ByteString envelope = group.identities().sign(replicaId, lastOperation, command);
-        group.publish(new ClockSent(group.nowMicros(), replicaId, reading));
+        group.publish(new ClockSent(group.nowMicros(), replicaId, verdict.reportedMicros()));
         group.broadcast(replicaId, new SimMessage.Request(envelope));
         group.publish(new RequestArrived(group.nowMicros(), replicaId, envelope));
         node.submit(envelope, clock.nowMicros());

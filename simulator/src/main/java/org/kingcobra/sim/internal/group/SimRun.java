@@ -83,6 +83,8 @@ public final class SimRun {
                     scenario.replicas(), scenario.settings().window(), calm.untilMicros(), group::violate));
         }
         SlowDiskRuns.check(scenario, group).ifPresent(group::observe);
+        StarvationRuns.check(scenario, group).ifPresent(group::observe);
+        OutageRuns.check(scenario, group).ifPresent(group::observe);
         this.injector = new FaultInjector(group, scenario.beyondBudget());
     }
 

@@ -37,8 +37,9 @@ public final class PlanGenerator {
     private static final List<DiskOutcome> OUTCOMES =
             List.copyOf(EnumSet.complementOf(EnumSet.of(DiskOutcome.OLD_COPY)));
 
-    /** A flood is an incident, which {@link #withExcesses} adds. */
-    private static final List<Behavior> LASTING = List.copyOf(EnumSet.complementOf(EnumSet.of(Behavior.FLOODER)));
+    /** A flood is an incident, which {@link #withExcesses} adds. The other two need long runs of their own. */
+    private static final List<Behavior> LASTING =
+            List.copyOf(EnumSet.complementOf(EnumSet.of(Behavior.FLOODER, Behavior.STARVER, Behavior.READING_HOARDER)));
 
     private static final List<Long> SHORT_MICROS = List.of(500L, 3_000L, 20_000L);
 

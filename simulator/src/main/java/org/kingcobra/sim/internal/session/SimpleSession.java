@@ -14,13 +14,24 @@ import org.kingcobra.sim.random.RandomStream;
  *
  * @param actors creates each client's {@link #actor}
  * @param checks creates the workload's {@link #invariants}
+ * @param clockPeriodMicros see {@link Session#clockPeriodMicros}
  */
 public record SimpleSession(
         List<Mount> mounts,
         BiFunction<Integer, RandomStream, Actor> actors,
         Model model,
-        BiFunction<Violations, Order, List<Check>> checks)
+        BiFunction<Violations, Order, List<Check>> checks,
+        long clockPeriodMicros)
         implements Session {
+    /** A session with manual clocks. */
+    public SimpleSession(
+            List<Mount> mounts,
+            BiFunction<Integer, RandomStream, Actor> actors,
+            Model model,
+            BiFunction<Violations, Order, List<Check>> checks) {
+        this(mounts, actors, model, checks, 0);
+    }
+
     @Override
     public Actor actor(int client, RandomStream random) {
         return actors.apply(client, random);

@@ -47,6 +47,10 @@ abstract class SingleServiceWorkload implements Workload {
     @Override
     public final Session begin(Setting setting) {
         return new SimpleSession(
-                List.of(mount()), (client, random) -> actor(client, setting.size(), random), model(), this::invariants);
+                List.of(mount()),
+                (client, random) -> actor(client, setting.size(), random),
+                model(),
+                this::invariants,
+                setting.clockMicros());
     }
 }

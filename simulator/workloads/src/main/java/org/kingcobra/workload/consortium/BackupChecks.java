@@ -163,6 +163,30 @@ final class BackupChecks {
                 Forger.cutBackup(ByteString.copyFrom(Files.readAllBytes(file))).toByteArray());
     }
 
+    /** After a change of the voters, a checkpoint by the earlier keys must not displace a true one, whichever batch it claims. */
+    void checkRetiredKeys() throws IOException, InterruptedException, MalformedStateException {
+        if (group.configuration().number() == 0) {
+            return;
+        }
+        List<Path> both = new ArrayList<>(List.of(group.newPath()));
+        long last = take(both.get(0)).sequence();
+        Optional<ByteString> forged =
+                group.forger.backupByRetiredKeys(ByteString.copyFrom(Files.readAllBytes(both.get(0))));
+        if (forged.isPresent()) {
+            both.add(random.below(2), Files.write(group.newPath(), forged.get().toByteArray()));
+            long recovered = new StoredGroup(both, Optional.of(GroupRecord.of(group.config())), Optional.empty())
+                    .restore(mounts)
+                    .executor()
+                    .sequence();
+            InvariantViolationException.unless(
+                    recovered == last,
+                    TRUE_RECORDS,
+                    "retired keys move the recovery of batch %s to batch %s",
+                    last,
+                    recovered);
+        }
+    }
+
     private void requireNoBackup(Path file, Set<Integer> unreachable, String when)
             throws IOException, InterruptedException {
         Set<Path> before = Set.copyOf(MoreFiles.listFiles(group.initialConfig().keyFolder()));

@@ -189,6 +189,7 @@ final class ConsortiumRun implements AutoCloseable {
         if (random.below(5) == 0) {
             shortenHistory(random.pick(group.machines));
         }
+        new BackupChecks(group).checkRetiredKeys();
         if (hasSiege) {
             besiege(group.voters().stream()
                     .filter(group.forger::runs)

@@ -1,5 +1,6 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import static org.kingcobra.sim.check.InvariantId.NO_GAIN_BY_DELAY;
 
@@ -31,6 +32,7 @@ import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -110,6 +112,7 @@ final class DelayAttack {
     private static final int STAGED_AT_ONCE = 10;
     private static final int CHORES_AT_ONCE = 60;
     private static final long CHORE_STEPS = 1_050_000;
+    private static final int CHORES_PER_READING = 2;
 
     /** The steps of two panels, and some new draws, in periods. */
     private static final int CASE_PERIODS_MAX = 24;
@@ -121,7 +124,10 @@ final class DelayAttack {
 
     record WasHeard(long round) implements Query<Boolean> {}
 
-    record Flood() implements Command<Done> {}
+    /** @param queues over how many owners' queues it spreads its timers */
+    record Flood(int queues) implements Command<Done> {}
+
+    record CountChores() implements Query<Long> {}
 
     /**
      * @param dueSecond empty if it needs a verdict, which must come once the arbiters have caught up
@@ -173,7 +179,7 @@ final class DelayAttack {
                 case 3, 4, 5 -> sell();
                 case 6, 7 -> claim();
                 case 8 -> stageDisputes();
-                case 9, 10 -> group.client(opponent).call(new Flood());
+                case 9, 10 -> group.client(opponent).call(new Flood(1 + (int) (second % 2)));
                 case 11, 12, 13, 14 -> maybeStopGroup();
                 case 15, 16 -> random.pick(arbiters).leaveFor(random.below(4 * PERIOD_SECONDS));
                 case 17 -> arbiters.forEach(arbiter -> arbiter.leaveFor(3 * PERIOD_SECONDS));
@@ -258,7 +264,14 @@ final class DelayAttack {
     }
 
     private void tick(long verdictsDueSecond) {
+        long choresBefore = group.read(new CountChores());
         group.advanceByClock(Duration.ofSeconds(1));
+        long chores = group.read(new CountChores()) - choresBefore;
+        InvariantViolationException.unless(
+                chores <= CHORES_PER_READING,
+                BOUNDED_RESOURCES,
+                "a queue exceeds its share of a clock reading, which runs %s timers of half its budget",
+                chores);
         plansBySecond.removeAll(++second).forEach(Runnable::run);
         arbiters.forEach(SlowArbiter::tick);
         promises.removeIf(promise -> promise.isKept.getAsBoolean());
@@ -465,12 +478,17 @@ final class DelayAttack {
     /** Each of its timers takes half the budget of a clock reading. */
     private static final class Chores {
         Chores(Definition service) {
+            ServiceCell<Long> done = service.cell("done", Long.class, 0L);
+            service.query(CountChores.class, (count, call) -> done.get());
             service.action(Flood.class, (flood, call) -> {
                 for (int i = 0; i < CHORES_AT_ONCE; i++) {
-                    call.after(Duration.ofSeconds(i % 2), flood);
+                    call.inQueueOf("chores-" + i % flood.queues()).after(Duration.ofSeconds(i / 2 % 2), flood);
                 }
             });
-            service.timer(Flood.class, (flood, call) -> service.spend(CHORE_STEPS));
+            service.timer(Flood.class, (flood, call) -> {
+                service.spend(CHORE_STEPS);
+                done.set(done.get() + 1);
+            });
         }
     }
 }

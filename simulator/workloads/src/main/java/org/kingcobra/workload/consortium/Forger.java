@@ -22,6 +22,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.archive.backup.BackupFile;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
+import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
@@ -31,6 +32,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.transfer.Manifest;
 import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
@@ -41,6 +43,7 @@ import org.kingcobra.bft.internal.util.wire.HistoryEntryProto;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -59,6 +62,7 @@ final class Forger {
     private static final byte HEADER = 1;
     private static final byte DECISION = 2;
     private static final byte CHECKPOINT = 3;
+    private static final byte SUMMARY = 4;
     private static final byte PAGE = 5;
 
     /** The ways in which a certificate is invalid. */
@@ -430,6 +434,43 @@ final class Forger {
         GroupRecord forged = new GroupRecord(real.genesis(), real.chain(), rules, List.of(), real.settings());
         replaceHeader(entries, new BackupFile.Header(forged.encode(), header.historyId(), List.of()));
         return withEntries(file, entries);
+    }
+
+    /**
+     * A backup whose state claims a much later batch. A quorum of the genesis has signed it, with keys that may have leaked
+     * since. It is empty unless a later configuration has signed the true checkpoint.
+     */
+    Optional<ByteString> backupByRetiredKeys(ByteString file) throws InvalidProtocolBufferException {
+        ListMultimap<Byte, ByteString> entries = entriesOf(cutBackup(file));
+        if (!entries.containsKey(CHECKPOINT)) {
+            return Optional.empty();
+        }
+        Certificate real = MessageCodec.decodeCertificate(
+                        CertificateProto.parseFrom(entries.get(CHECKPOINT).get(0)))
+                .orElseThrow();
+        if (Membership.configurationOf(real.slot().membership()) == 0) {
+            return Optional.empty();
+        }
+        long sequence = real.sequence() + 100L * group.initialConfig().rules().checkpointInterval();
+        ByteString summary = StateSummary.parseFrom(entries.get(SUMMARY).get(0)).toBuilder()
+                .setSequence(sequence)
+                .build()
+                .toByteString();
+        Digest digest = StoredGroup.digestOf(summary, Lists.transform(entries.get(PAGE), Page::of));
+        Membership first = membership().numbered(0);
+        List<ClientId> keys = group.initialConfig().genesis().replicas();
+        Certificate signed = Certificate.of(first.voters().stream()
+                .limit(first.size().quorum())
+                .map(id -> first.sign(
+                        id,
+                        group.cards.holderOf(keys.get(id)).key(),
+                        SignedKind.CHECKPOINT,
+                        first.slot(0, sequence),
+                        digest))
+                .toList());
+        entries.get(SUMMARY).set(0, summary);
+        entries.get(CHECKPOINT).set(0, MessageCodec.encode(signed).toByteString());
+        return Optional.of(withEntries(file, entries));
     }
 
     /** A valid backup that has only the checkpoint of this one. */

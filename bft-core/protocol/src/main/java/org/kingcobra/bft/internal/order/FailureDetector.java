@@ -74,6 +74,7 @@ final class FailureDetector {
     private final LeaderTimeout timeout;
     private final LeaderChange leaderChange;
     private final LeaderTerm term;
+    private final StarvationGuard starvation;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
     /** The time of the leader's last PONG or executed batch, or of the last PING to it. */
@@ -94,7 +95,13 @@ final class FailureDetector {
     /** Whether a client has retried at this replica since {@link #quietSinceMicros}. */
     private boolean isPrompted;
 
-    FailureDetector(OrderState state, LeaderTimeout timeout, LeaderChange leaderChange, LeaderTerm term) {
+    FailureDetector(
+            OrderState state,
+            LeaderTimeout timeout,
+            LeaderChange leaderChange,
+            LeaderTerm term,
+            StarvationGuard starvation) {
+        this.starvation = starvation;
         this.term = term;
         this.state = state;
         this.timeout = timeout;
@@ -148,9 +155,13 @@ final class FailureDetector {
         peer(replicaId).isUnlinked = !isOpen;
     }
 
-    /** On PING, if this replica could propose the sender's next sequence: send PONG. A lagging leader counts as silent. */
+    /**
+     * On PING, if this replica could propose the sender's next sequence, or will soon: send PONG. A leader that lags for
+     * a reason of its own counts as silent. One that its predecessor has starved has the leader timeout to catch up.
+     */
     void onPing(int from, Message.Ping ping) {
-        if (!state.isDiverged() && ping.executed() < state.instances.executed() + state.settings.window()) {
+        boolean isLagging = ping.executed() >= state.instances.executed() + state.settings.window();
+        if (!state.isDiverged() && !(isLagging && starvation.isAbsent())) {
             state.send(from, new Message.Pong());
         }
     }

@@ -34,9 +34,10 @@ import org.kingcobra.bft.internal.pool.RequestPool;
  *       peer is <i>doubted</i> meanwhile.
  * </ol>
  *
- * <p><b>Invariants.</b> A body is requested from one peer at a time, with two exceptions. A request (pull) to a peer
+ * <p><b>Invariants.</b> A body is requested from one peer at a time, with three exceptions. A request (pull) to a peer
  * that recently timed out does not block a pull from a more reliable peer. A leader requests an overdue client request
- * from all peers that have it. Only a peer's own failures raise its timeout above the leader timeout. This class never
+ * from all peers that have it. An offer that a correct leader depends on waits for other pulls only for a quarter of the
+ * leader timeout. Only a peer's own failures raise its timeout above the leader timeout. This class never
  * accepts a body itself, so its choices affect performance but not safety.
  *
  * <p><b>Threads.</b> Only the thread that drives the {@link OrderingReplica} calls it.
@@ -66,6 +67,7 @@ final class PayloadFetcher {
 
     private final OrderState state;
     private final LeaderTimeout timeout;
+    private final StarvationGuard starvation;
 
     /** Of each holder: one envelope, one run of decisions, and the proposals and batches of two windows. */
     private final List<Offer> offers = new ArrayList<>();
@@ -82,7 +84,8 @@ final class PayloadFetcher {
 
     private long lastRunRestMicros = Long.MIN_VALUE;
 
-    PayloadFetcher(OrderState state, LeaderTimeout timeout) {
+    PayloadFetcher(OrderState state, LeaderTimeout timeout, StarvationGuard starvation) {
+        this.starvation = starvation;
         this.state = state;
         this.timeout = timeout;
     }
@@ -198,13 +201,18 @@ final class PayloadFetcher {
     }
 
     private boolean tryPull(Offer offer) {
+        long urgentMicros = urgentAtMicros(offer);
+        boolean isUrgent = state.nowMicros >= urgentMicros;
+        nextWakeMicros = Math.min(nextWakeMicros, isUrgent ? Long.MAX_VALUE : urgentMicros);
+        Predicate<MessageBodyId> isReserved =
+                wanted -> isUrgent ? isPulledFrom(offer.holder(), wanted) : isPulled(wanted, offer.holder());
         MessageBodyId body = offer.body().kind() == MessageBodyId.Kind.DECIDED
-                ? nextDecisions(offer.body(), offer.holder())
+                ? nextDecisions(offer.body(), isReserved)
                 : offer.body();
         int doublings = failures(body, anyHolder -> true);
         // A leader has no time to try f faulty followers one after the other.
         boolean asksAll = body.kind() == MessageBodyId.Kind.FORWARD && doublings > 0;
-        if (body.last() < body.first() || (isPulled(body, offer.holder()) && !asksAll) || isBusy(offer)) {
+        if (body.last() < body.first() || (isReserved.test(body) && !asksAll) || isBusy(offer)) {
             return false;
         }
         long dueMicros = Math.max(firstCopyByMicros(offer, body), othersOfferByMicros(offer));
@@ -222,6 +230,22 @@ final class PayloadFetcher {
         return true;
     }
 
+    /**
+     * A faulty holder can keep a pull open for a leader timeout, and this replica would then suspect a correct leader. So
+     * two kinds of offers soon stop waiting for it: the leader's own batches, and those that it has inherited.
+     */
+    private long urgentAtMicros(Offer offer) {
+        boolean isFromLeader = offer.holder() == state.regencies.leader();
+        boolean mayDelayLeader = switch (offer.body().kind()) {
+            case FORWARD -> false;
+            case PROPOSE, FOUND_BATCH -> isFromLeader || offer.body().first() <= state.regencies.lastChosen();
+            case DECIDED -> state.instances.delivered() < state.regencies.lastChosen();
+        };
+        return mayDelayLeader && !starvation.isAbsent()
+                ? offer.sinceMicros() + timeout.undoubledMicros() / WAITS_PER_TIMEOUT
+                : Long.MAX_VALUE;
+    }
+
     /** How many pulls of the body from these holders were overdue, up to {@link #DOUBLINGS_MAX}. */
     private int failures(MessageBodyId body, IntPredicate holders) {
         int failures = overdue.stream()
@@ -233,13 +257,13 @@ final class PayloadFetcher {
     }
 
     /** The decisions that execution waits for, as far as they are offered and nobody else is asked for them. */
-    private MessageBodyId nextDecisions(MessageBodyId offered, int holder) {
+    private MessageBodyId nextDecisions(MessageBodyId offered, Predicate<MessageBodyId> isReserved) {
         long first = state.instances.delivered() + 1;
         long end = first;
         while (offered.first() <= end
                 && end <= offered.last()
                 && lacksDecision(end)
-                && !isPulled(MessageBodyId.decisions(end, end), holder)) {
+                && !isReserved.test(MessageBodyId.decisions(end, end))) {
             end++;
         }
         return MessageBodyId.decisions(first, end - 1);
@@ -251,6 +275,12 @@ final class PayloadFetcher {
                 .anyMatch(pull -> pull.offer().body().overlaps(body)
                         && doubtMicros(pull.offer().holder()) <= doubtMicros(instead)
                         && pull.failures() <= failures(body, holder -> holder == instead));
+    }
+
+    private boolean isPulledFrom(int holder, MessageBodyId body) {
+        return open.stream()
+                .anyMatch(pull ->
+                        pull.offer().holder() == holder && pull.offer().body().overlaps(body));
     }
 
     private long doubtMicros(int holder) {

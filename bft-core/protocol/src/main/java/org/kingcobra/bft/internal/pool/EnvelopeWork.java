@@ -37,4 +37,10 @@ public record EnvelopeWork(
 
     /** The signed explanation of work that exceeds {@link #CLIENT_STEPS_MAX} by itself. */
     public static final String LIMIT_EXCEEDED = CoreReason.WORK_LIMIT.with(CLIENT_STEPS_MAX);
+
+    /** The work of a client that is its own account. */
+    public EnvelopeWork(
+            Digest envelope, ClientId client, int bytes, long steps, boolean hasProgressed, boolean isFinished) {
+        this(envelope, client, client, bytes, steps, hasProgressed, isFinished);
+    }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.node.replica;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,6 +40,20 @@ class ClockScheduleTest {
         assertFalse(schedule.isDue(200, 2 * NOON + 100, IDLE, false));
     }
 
+    /** It reports agreed time in place of its clock, and a faulty leader could otherwise have each of its steps confirmed. */
+    @Test
+    void aWithheldReadingConfirmsNoTime() {
+        long agreed = 1_000_000_000;
+        long year = 365L * 24 * 3_600_000_000L;
+        ClockVerdict verdict =
+                ClockVerdict.of(agreed + year, new StateTime(1, agreed, Long.MAX_VALUE, 0, false), 0, 0, 0);
+
+        AgreedTime time = AgreedTime.none(new GroupSize(1)).after(0, verdict.reportedMicros(), 10, verdict.ageMicros());
+
+        assertEquals(agreed, time.nowMicros());
+        assertEquals(AgreedTime.NONE, time.clocks().get(0).confirmedMicros());
+    }
+
     /** Four replicas look at their clocks every 50 ms, each at another moment. The last one's clock is off. */
     @ParameterizedTest
     @CsvSource({"0, -1", "0, 0", "0, 1", "0, 2", "0, 3", "700, -1", "-700, -1", "3600000, 3", "-3600000, 0"})
@@ -58,7 +73,7 @@ class ClockScheduleTest {
                     .get(replica)
                     .isDue(now, epoch, new StateTime(1, time.nowMicros(), Long.MAX_VALUE, 1, false), false)) {
                 schedules.get(replica).reported(now, epoch);
-                time = time.after(replica, epoch, 10);
+                time = time.after(replica, epoch, 10, epoch - time.nowMicros());
                 readings += now >= hour ? 1 : 0;
             }
             assertTrue(now < hour || 24 * hour + now - time.nowMicros() < 3_000_000, "a leader may propose");
@@ -83,7 +98,7 @@ class ClockScheduleTest {
             StateTime state = new StateTime(1, time.nowMicros(), Long.MAX_VALUE, size.f(), false);
             if ((now < minute || replica >= size.f()) && schedules.get(replica).isDue(now, minute + now, state, true)) {
                 schedules.get(replica).reported(now, minute + now);
-                time = time.after(replica, minute + now, 10);
+                time = time.after(replica, minute + now, 10, minute + now - time.nowMicros());
                 readings += now < minute ? 1 : 0;
             }
             assertTrue(look < replicas || minute + now - time.nowMicros() <= ageMicrosMax, "the age at " + now);

@@ -342,7 +342,7 @@ class PendingReadsTest {
         for (long now = 0; now < 1_000_000; now += 40_000) {
             for (ClientId key : keys.subList(0, others)) {
                 if (sendCommands) {
-                    held.onExecuted(List.of(new EnvelopeWork(Digest.ZERO, key, key, 1, 1, true, true)), now);
+                    held.onExecuted(List.of(new EnvelopeWork(Digest.ZERO, key, 1, 1, true, true)), now);
                 } else {
                     held.add(count(key, 0), now);
                 }

@@ -175,8 +175,7 @@ class ReplyRouterTest {
         execute(
                 envelope,
                 1,
-                List.of(new EnvelopeWork(
-                        Digest.of(envelope), ALICE.id(), ALICE.id(), envelope.size(), 0, false, false)));
+                List.of(new EnvelopeWork(Digest.of(envelope), ALICE.id(), envelope.size(), 0, false, false)));
 
         assertEquals(1, answers.size());
         assertFalse(router.onRequest(envelope));
