@@ -14,7 +14,8 @@ import org.kingcobra.bft.model.Rational;
 public enum Estimator {
     /**
      * The published estimator: the midpoints of the regions, weighted by overlap. It ignores their length, so a faulty
-     * sensor inside the good region can drag it towards an end of the bounds.
+     * sensor inside the good region can drag it towards an end of the bounds. Even if all sensors are honest, it can
+     * lie outside their readings.
      */
     BI_MIDPOINT,
     /** The mean position over the regions, each point weighted by its overlap. */
@@ -26,7 +27,10 @@ public enum Estimator {
      * do, and may lie outside the bounds.
      */
     FTI_MIDPOINT,
-    /** The median of the readings' midpoints; may lie outside the bounds. */
+    /**
+     * The median of the readings' midpoints, and the default of channels. It lies between the lowest and the highest
+     * honest reading, apart from rounding to the channel's unit. It may lie outside the bounds.
+     */
     MEDIAN;
 
     /**

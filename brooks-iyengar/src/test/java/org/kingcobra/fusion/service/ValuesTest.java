@@ -77,6 +77,19 @@ class ValuesTest {
     }
 
     @Test
+    void theDefaultEstimateLiesBetweenTheHonestReadings() {
+        create(rules(3, 1, "22"));
+        assertEquals(new BigDecimal("519.0"), round("519", "519", "520").value().orElseThrow().estimate());
+        assertEquals(new BigDecimal("519.0"), round("480", "519", "520").value().orElseThrow().estimate());
+    }
+
+    @Test
+    void thePublishedEstimatorCanBeSelected() {
+        create(rules(3, 1, "22").with(Estimator.BI_MIDPOINT));
+        assertEquals(new BigDecimal("510.7"), round("519", "519", "520").value().orElseThrow().estimate());
+    }
+
+    @Test
     void aSignedValueNeedsTheCurrentKeyOfItsSensor() {
         create(rules(3, 1, "0.5"));
         Identity next = rig.replaceKey(sensor(1));
@@ -111,18 +124,18 @@ class ValuesTest {
         ChannelRules.CloseRule hourly = ChannelRules.CloseRule.every(Duration.ofHours(1));
         HalfWidth half = HalfWidth.parse("2%");
         ChannelRules all = new ChannelRules(
-                plain.unit(), plain.sensors(), 1, limits, Estimator.MEDIAN, hourly, 7, Optional.of(half));
+                plain.unit(), plain.sensors(), 1, limits, Estimator.BI_MIDPOINT, hourly, 7, Optional.of(half));
 
         assertEquals(
                 all,
                 plain.with(half)
                         .with(limits)
-                        .with(Estimator.MEDIAN)
+                        .with(Estimator.BI_MIDPOINT)
                         .with(hourly)
                         .from(7));
         assertEquals(
                 all,
-                plain.from(7).with(hourly).with(Estimator.MEDIAN).with(limits).with(half));
+                plain.from(7).with(hourly).with(Estimator.BI_MIDPOINT).with(limits).with(half));
         assertEquals(all, all.withValidRange(new BigDecimal("0.09"), new BigDecimal("9.91")), "it rounds outwards");
     }
 

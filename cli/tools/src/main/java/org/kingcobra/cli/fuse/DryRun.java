@@ -36,9 +36,9 @@ record DryRun(
 
     /** The advice on the half-width for rounds of this length, or else for the current options. */
     HalfWidthAdvice widths(Optional<String> interval) throws UsageException {
-        HalfWidthAdvice advice = new HalfWidthAdvice(parameters.tau(), profile.resolution());
-        read(interval.flatMap(ReadingOptions::spanNanos).map(this::by).orElse(rules), advice);
-        return advice;
+        RoundSample sample = new RoundSample(parameters, profile.resolution());
+        read(interval.flatMap(ReadingOptions::spanNanos).map(this::by).orElse(rules), sample);
+        return new HalfWidthAdvice(sample);
     }
 
     /** The statistics of the rounds under the current options. */

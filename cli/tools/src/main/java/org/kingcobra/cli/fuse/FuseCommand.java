@@ -30,14 +30,14 @@ import picocli.CommandLine.Option;
                     + " sensor.%nA reading has a round or time, a sensor, and a value or the bounds lo and hi of an"
                     + " interval.%nThe columns in use are reported on standard error.%nIf --half-width or --tau is"
                     + " missing, the command suggests values that fit the file.%nAfter the rounds, standard error has"
-                    + " a summary line for each suspect sensor.",
+                    + " a summary line for each suspect sensor, and one with the largest typical offsets.",
             "",
             "Maximum error of each estimator, in half-widths of the widest honest reading:",
             "  BI_MIDPOINT      less than 2, and 1.7 with one faulty sensor of four; the published estimator",
             "  LENGTH_WEIGHTED  2",
             "  BOUNDS_MIDPOINT  1; use it if a machine acts on the value",
             "  FTI_MIDPOINT     1",
-            "  MEDIAN           1",
+            "  MEDIAN           1; it lies between the honest readings, but may lie outside lo and hi",
             "The true value is always between lo and hi.%nThese guarantees hold while at most --tau"
                     + " sensors are faulty or silent.",
             "",
@@ -63,7 +63,7 @@ public final class FuseCommand extends Subcommand {
     @Option(
             names = "--estimator",
             paramLabel = "NAME",
-            defaultValue = "BI_MIDPOINT",
+            defaultValue = "MEDIAN",
             description = "how to compute the fused value: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
     private Estimator estimator;
 
@@ -122,7 +122,7 @@ public final class FuseCommand extends Subcommand {
     private int fuse(ReadingsFile file, FileProfile profile, FusionParameters parameters, Optional<String> wantedEngine)
             throws UsageException {
         FuseAdvice advice = new FuseAdvice(parameters);
-        HalfWidthAdvice widths = new HalfWidthAdvice(parameters.tau(), profile.resolution());
+        RoundSample sample = new RoundSample(parameters, profile.resolution());
         FaultSummary faults = new FaultSummary(parameters.tau(), profile.sensors());
         FusedRowPrinter printer = new FusedRowPrinter(out(), json);
         FusedRow.Sink rows = row -> {
@@ -134,7 +134,7 @@ public final class FuseCommand extends Subcommand {
                 new RoundReader(file, profile, options.rules(), parameters.tau()).rounds(roster, this::warn);
         RoundReader.Rounds rounds = fusion -> reader.forEach(round -> {
             advice.round(round);
-            widths.round(round);
+            sample.round(round);
             faults.round(round);
             fusion.round(round);
         });
@@ -150,9 +150,9 @@ public final class FuseCommand extends Subcommand {
                         .interval(advice)
                         .map(length -> "; they report at different times: add --every " + length)
                         .orElse("");
-        faults.lines().forEach(this::warn);
+        faults.lines(sample.typicalOffsets()).forEach(this::warn);
         advice.lines(together).forEach(this::warn);
-        adviseWidth(file, widths, advice.lacksQuorum() || faults.hasAlarm());
+        adviseWidth(file, new HalfWidthAdvice(sample), advice.lacksQuorum() || faults.hasAlarm());
         return profile.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
     }
 

@@ -11,23 +11,31 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.fusion.HalfWidth;
 
 class FaultSummaryTest {
+    private static final String OFFSETS = "the largest typical offsets from the median reading: ";
+
     @TempDir
     private Path folder;
 
     private List<String> summary(Recording recording) throws IOException {
+        return lines(recording).filter(line -> !line.startsWith(OFFSETS)).toList();
+    }
+
+    private Stream<String> lines(Recording recording) throws IOException {
         return recording
                 .fuse(folder, "--half-width=0.5")
                 .err()
                 .replace("kingcobra: ", "")
                 .lines()
-                .skip(1)
-                .toList();
+                .skip(1);
     }
 
     @Test
@@ -75,12 +83,23 @@ class FaultSummaryTest {
         assertEquals(List.of(), suspectsInBattery(0));
     }
 
-    @Test
-    void theSummarySaysThatSixSensorsAreTooFewToFindAnOffset() throws IOException {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "2 | 0 | `s0` +0.2, `s1` -0.2",
+                "3 | 1 | `s1` -0.4, `s0` 0, `s2` 0",
+                "4 | 1 | `s1` -0.4, `s0` 0, `s2` 0, `s3` 0",
+                "9 | 2 | `s1` -0.4, `s0` 0, `s2` 0, `s3` 0, `s4` 0"
+            })
+    void aSensorThatIsAlwaysALittleLowLeadsTheOffsetsAndASpikeDoesNot(int sensors, int tau, String offsets)
+            throws IOException {
+        Recording recording = new Recording(20, sensors, tau, (round, sensor) -> round + (sensor == 1 ? 19.6 : 20))
+                .withFault(0, 7, 1, (round, sensor) -> 9_999);
         assertEquals(
-                List.of("the test for a lasting offset is off in 50 of 50 rounds: it needs readings of at least 7"
-                        + " sensors in a round"),
-                summary(new Recording(50, 6, 1, (round, sensor) -> sensor == 0 ? 20.4 : 20)));
+                List.of(OFFSETS + offsets),
+                lines(recording).filter(line -> line.startsWith(OFFSETS)).toList());
     }
 
     @Test

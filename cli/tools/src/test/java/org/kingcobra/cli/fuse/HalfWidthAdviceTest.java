@@ -80,6 +80,30 @@ class HalfWidthAdviceTest {
         assertTrue(faulty.advised(folder).at(BigDecimal.TEN).doubleValue() < 1);
     }
 
+    /** The faulty sensors read a constant in a run of rounds. The run of each begins {@code shift} rounds after the previous one's. */
+    @ParameterizedTest
+    @CsvSource({
+        "5,1,1,0,400,0", // dead from the start
+        "3,1,1,9999,400,0", // an error code
+        "7,2,2,0,400,0", // two dead sensors
+        "5,1,1,0,3,0", // a short dropout
+        "4,1,4,0,20,100", // every sensor drops out in turn
+        "5,1,1,95,400,0" // frozen at a plausible value
+    })
+    void aDeadSensorDoesNotWidenTheAdvice(int sensors, int tau, int faulty, int code, int rounds, int shift)
+            throws IOException {
+        Recording healthy = new Recording(
+                400, sensors, tau, (round, sensor) -> 85 + 10 * Math.sin(round / 40.0) + 0.3 * noise.nextGaussian());
+        Recording broken = healthy;
+        for (int sensor = 0; sensor < faulty; sensor++) {
+            broken = broken.withFault(sensor, sensor * shift, rounds, (round, dead) -> code);
+        }
+        BigDecimal typical = BigDecimal.valueOf(85);
+        double ratio = broken.advised(folder).at(typical).doubleValue()
+                / healthy.advised(folder).at(typical).doubleValue();
+        assertTrue(0.7 < ratio && ratio < 1.2, "the advice is " + ratio + " times that without the fault");
+    }
+
     /** Meters that agree within 1 %. The first ones fail together in a tenth of the rounds, and read a code. */
     private Recording meters(int sensors, int tau, int failing, IntToDoubleFunction code) {
         return new Recording(
