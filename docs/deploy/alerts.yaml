@@ -357,7 +357,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "A case of the service {{ $labels.subject }} waits for arbiters. Start or enrol arbiters, or let the authority decide."
+          summary: "A case of the service {{ $labels.subject }} waits for arbiters. Start or enroll arbiters, or let the authority decide."
       - alert: KingCobraServicesNotWatched
         expr: kingcobra_services_readable == 0 and on (job, instance) kingcobra_health{state="ready"} == 1
         for: 5m

@@ -41,7 +41,7 @@ public final class ReportingTree {
     }
 
     /**
-     * The list after one reorganisation, in O(n log n). From the top, each position swaps with the best member after it, if that member is
+     * The list after one reorganization, in O(n log n). From the top, each position swaps with the best member after it, if that member is
      * better by more than the margin. Of equal members, the one that was ranked higher is the better.
      *
      * <p>Afterwards suspended members come last. Within each of the two parts, no member beats an earlier one by more than the margin.
@@ -50,7 +50,7 @@ public final class ReportingTree {
      * @param ranked the root first; it is not changed
      * @throws IllegalArgumentException for a negative margin
      */
-    public static <T> List<T> reorganised(
+    public static <T> List<T> reorganized(
             List<T> ranked, ToIntFunction<T> qosMillionths, Predicate<T> suspended, int marginMillionths) {
         checkArgument(marginMillionths >= 0, "expected a margin of at least 0, got %s", marginMillionths);
         List<T> members = List.copyOf(ranked);

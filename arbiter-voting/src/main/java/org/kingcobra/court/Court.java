@@ -13,12 +13,12 @@ import org.kingcobra.market.MarketService.MarketCourt;
  * The replicated service that settles disputes between clients, and sanctions clients that misbehave.
  *
  * <p>The court handles the {@link CourtCommands}, the {@link Disputes} of other services, and their charges of an
- * {@link Offence}. It requires the ledger, and integrates with the market and sensor fusion if they are mounted.
+ * {@link Offense}. It requires the ledger, and integrates with the market and sensor fusion if they are mounted.
  * Four principles guide its decisions:
  *
  * <ol>
  *   <li>Whatever code can verify, such as the proof of a double spend, is decided automatically.
- *   <li>Questions that require judgement, such as the quality of goods, go to a panel of arbiters. A panel can err, so
+ *   <li>Questions that require judgment, such as the quality of goods, go to a panel of arbiters. A panel can err, so
  *       its verdict settles only that case and counts as one observation.
  *   <li>Repeated misbehavior is detected by one sequential statistical test (CUSUM) over such observations.
  *   <li>Advisory data, such as quality of service, reputation scores and notes on unusual prices, helps clients choose

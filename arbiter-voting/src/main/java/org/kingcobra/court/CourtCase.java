@@ -16,17 +16,17 @@ import org.kingcobra.market.RequestId;
  * A dispute that the court has not decided yet. Its {@link Verdict} will have the same number as the case.
  *
  * @param number the number by which commands name the case
- * @param matter the parties, the question and the evidence
+ * @param matter the litigants, the question and the evidence
  * @param request the disputed request of the market; empty for another service's dispute
  * @param phase the step that the case waits for
  * @param deadline when the phase ends at the latest, unless an outage of the group moves that time. For a
  *     {@linkplain Phase#WAITING waiting} case, it is when the court next checks the roll
  * @param responseTime the running time for each step
  * @param openedAt the agreed time of the claim
- * @param lot the inputs known so far that seed the random selection of the panel: one party's commitment, the other
- *     party's input, and the nonce that opens the commitment
+ * @param lot the inputs known so far that seed the random selection of the panel: one litigant's commitment, the other
+ *     litigant's input, and the nonce that opens the commitment
  * @param panels the case's panels: none before the selection, and two during an appeal
- * @param offers the valid offers of a split, at most one from each party
+ * @param offers the valid offers of a split, at most one from each litigant
  */
 @API(status = API.Status.STABLE)
 public record CourtCase(
@@ -58,7 +58,7 @@ public record CourtCase(
         REVEAL,
         /**
          * The panel has reached no majority in time. Every eligible arbiter has a seat, and may seal and reveal at any
-         * time. Only a majority of the seats, the parties or the authority can end this phase.
+         * time. Only a majority of the seats, the litigants or the authority can end this phase.
          */
         WAITING,
         /** The loser appeals or concedes. */
@@ -66,9 +66,9 @@ public record CourtCase(
     }
 
     /**
-     * A party's {@link CourtCommands.OfferSplit}.
+     * A litigant's {@link CourtCommands.OfferSplit}.
      *
-     * @param from the party that has made the offer
+     * @param from the litigant that has made the offer
      * @param claimantPercent the claimant's share, from 1 to 99
      */
     public record SplitOffer(ClientId from, int claimantPercent) {}
@@ -88,9 +88,9 @@ public record CourtCase(
     }
 
     /**
-     * The hash by which a party commits to a secret nonce. It reveals the nonce after the other party has chosen its own.
+     * The hash by which a litigant commits to a secret nonce. It reveals the nonce after the other litigant has chosen its own.
      *
-     * @param nonce a value that the other party cannot predict
+     * @param nonce a value that the other litigant cannot predict
      * @return the commitment, which depends on the nonce alone
      */
     public static Digest commitment(Digest nonce) {
@@ -120,7 +120,7 @@ public record CourtCase(
     /**
      * The keys whose step is due.
      *
-     * @return one party, or the arbiters who have yet to seal or reveal
+     * @return one litigant, or the arbiters who have yet to seal or reveal
      */
     public List<ClientId> awaited() {
         return switch (phase) {
@@ -149,7 +149,7 @@ public record CourtCase(
     }
 
     /**
-     * Counts the votes that the parties can see.
+     * Counts the votes that the litigants can see.
      *
      * @return the number of revealed votes on all panels
      */
@@ -163,7 +163,7 @@ public record CourtCase(
     /**
      * Whether the nonce that is due must open the commitment at the start of the {@link #lot}.
      *
-     * @return {@code false} if the party may send any nonce, or none is due
+     * @return {@code false} if the litigant may send any nonce, or none is due
      */
     public boolean awaitsCommittedNonce() {
         return (phase == Phase.NONCE || phase == Phase.ACCUSED_NONCE) && lot.size() == COMPLETE_LOT - 1;
@@ -189,7 +189,7 @@ public record CourtCase(
         return !panels.isEmpty() && !panel().ballots().isEmpty();
     }
 
-    /** Whether both parties have seeded the draw. Otherwise one of them could choose its panel, so the whole roll sits. */
+    /** Whether both litigants have seeded the draw. Otherwise one of them could choose its panel, so the whole roll sits. */
     boolean isByLot() {
         return lot.size() == COMPLETE_LOT;
     }

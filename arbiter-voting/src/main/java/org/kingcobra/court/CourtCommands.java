@@ -19,7 +19,7 @@ import org.kingcobra.market.RequestId;
 /**
  * The commands, queries and events of the {@link Court}. Send the requests with {@link Client#call}; a refusal carries
  * a {@link CourtStatus}. The classes in {@code org.kingcobra.court.client} automate the steps of a case for arbiters
- * and parties.
+ * and litigants.
  *
  * <p>A case and its verdict are visible to its two sides, their parties and its panels. To other clients they are unknown.
  *
@@ -65,7 +65,7 @@ public final class CourtCommands {
      *
      * @param arbiter the arbiter's key, which the group must already serve
      */
-    public record Enrol(ClientId arbiter) implements Command<Done> {}
+    public record Enroll(ClientId arbiter) implements Command<Done> {}
 
     /**
      * The authority takes a key off the roll. It can no longer seal or reveal a vote.
@@ -150,7 +150,7 @@ public final class CourtCommands {
     }
 
     /**
-     * A party gives in, in any phase: the accused concedes, the claimant withdraws, or the loser waives the appeal. The court
+     * A litigant gives in, in any phase: the accused concedes, the claimant withdraws, or the loser waives the appeal. The court
      * refuses while a revealed majority waits to be counted. A buyer cannot withdraw a claim that it has won before a panel.
      *
      * @param caseNumber the {@link CourtCase#number} of an open case
@@ -158,23 +158,23 @@ public final class CourtCommands {
     public record Concede(long caseNumber) implements Command<Done> {}
 
     /**
-     * A party offers to divide the disputed amount, in place of its earlier offer. The offer ends with the next revealed vote,
+     * A litigant offers to divide the disputed amount, in place of its earlier offer. The offer ends with the next revealed vote,
      * the next phase or the case's deadline.
      *
      * <p>A split counts as a concession if the claimant gets more than half, or leads in the revealed votes of a panel. A
      * seller then loses its warranty. Otherwise it counts as a withdrawal if the accused leads.
      *
      * @param caseNumber the {@link CourtCase#number} of an open case
-     * @param claimantPercent the claimant's share, from 1 to 99; 0 withdraws the party's offer
-     * @param revealedVotes {@link CourtCase#revealedVotes} as the party has seen it; the court refuses if it has changed
+     * @param claimantPercent the claimant's share, from 1 to 99; 0 withdraws the litigant's offer
+     * @param revealedVotes {@link CourtCase#revealedVotes} as the litigant has seen it; the court refuses if it has changed
      */
     public record OfferSplit(long caseNumber, int claimantPercent, int revealedVotes) implements Command<Done> {
         /**
          * Checks the values.
          *
          * @param caseNumber the {@link CourtCase#number} of an open case
-         * @param claimantPercent the claimant's share, from 1 to 99; 0 withdraws the party's offer
-         * @param revealedVotes {@link CourtCase#revealedVotes} as the party has seen it; the court refuses if it has changed
+         * @param claimantPercent the claimant's share, from 1 to 99; 0 withdraws the litigant's offer
+         * @param revealedVotes {@link CourtCase#revealedVotes} as the litigant has seen it; the court refuses if it has changed
          */
         public OfferSplit {
             checkArgument(
@@ -185,11 +185,11 @@ public final class CourtCommands {
     }
 
     /**
-     * A party accepts the other's {@link OfferSplit}, which ends the case.
+     * A litigant accepts the other's {@link OfferSplit}, which ends the case.
      *
      * @param caseNumber the {@link CourtCase#number} of an open case
      * @param claimantPercent the share in one of the case's {@link CourtCase#offers}
-     * @param revealedVotes {@link CourtCase#revealedVotes} as the party has seen it; the court refuses if it has changed
+     * @param revealedVotes {@link CourtCase#revealedVotes} as the litigant has seen it; the court refuses if it has changed
      */
     public record AcceptSplit(long caseNumber, int claimantPercent, int revealedVotes) implements Command<Done> {}
 
@@ -249,11 +249,11 @@ public final class CourtCommands {
     }
 
     /**
-     * A party sends its nonce for the selection of the panel. Send it only when the case waits for it, because replicas can
+     * A litigant sends its nonce for the selection of the panel. Send it only when the case waits for it, because replicas can
      * also read a refused command.
      *
      * @param caseNumber the {@link CourtCase#number} of an open case
-     * @param nonce the nonce that the party has committed to; otherwise any that the other party could not predict
+     * @param nonce the nonce that the litigant has committed to; otherwise any that the other litigant could not predict
      */
     public record RevealNonce(long caseNumber, Digest nonce) implements Command<Done> {}
 
@@ -439,11 +439,11 @@ public final class CourtCommands {
      *
      * @param child the accused key
      * @param verdict the number of the verdict
-     * @param offence the name of the charge
+     * @param offense the name of the charge
      * @param evidenceClass the kind of evidence on which the verdict rests
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record ChildReported(ClientId child, long verdict, String offence, EvidenceClass evidenceClass) {}
+    public record ChildReported(ClientId child, long verdict, String offense, EvidenceClass evidenceClass) {}
 
     /**
      * The subject of the events for one key.
@@ -456,7 +456,7 @@ public final class CourtCommands {
     }
 
     /**
-     * The subject of the {@link Verdict} of a case. The two sides and their parties can read it.
+     * The subject of the {@link Verdict} of a case. The two sides and their litigants can read it.
      *
      * @param matter the matter of the case
      * @return the subject to pass to {@link Client#on}, which all cases of this claimant against this accused share

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 /** The limits of the court's state. */
 public final class CourtLimits {
     /**
-     * The most members that can join. The authority can enrol {@link #ARBITERS} more, so bonds cannot keep arbiters
+     * The most members that can join. The authority can enroll {@link #ARBITERS} more, so bonds cannot keep arbiters
      * out.
      */
     public static final int MEMBERS = 4_096;

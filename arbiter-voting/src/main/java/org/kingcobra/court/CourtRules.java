@@ -14,7 +14,7 @@ import org.kingcobra.mac.Asset;
  * The bond, the fee and the response time are the first values of the group settings {@code bond}, {@code feePerSeat} and
  * {@code responseSeconds}. Members, orders and cases keep the values with which they began. The other rules never change.
  *
- * @param authority the key that enrols arbiters, decides cases and lifts sentences, or {@link ClientId#AUTHORITY} for the group's
+ * @param authority the key that enrolls arbiters, decides cases and lifts sentences, or {@link ClientId#AUTHORITY} for the group's
  *     authority. The court acts on sensor alarms only from sensor sets (channels) that this authority owns
  * @param arbiters the initial list (<i>roll</i>) of arbiters
  * @param bond the minimum deposit that a member must lock, in units of the court's asset
@@ -36,7 +36,7 @@ public record CourtRules(
     /** The seats of a first panel. */
     public static final int SEATS = 5;
 
-    /** How long a sentence lasts, unless an {@link Offence} says otherwise. */
+    /** How long a sentence lasts, unless an {@link Offense} says otherwise. */
     public static final Duration SUSPENSION = Duration.ofDays(30);
 
     /** The running time for which a bond stays locked after its member has asked to leave. Open warranties renew it. */
@@ -54,7 +54,7 @@ public record CourtRules(
     /**
      * Checks the values.
      *
-     * @param authority the key that enrols arbiters and lifts sentences
+     * @param authority the key that enrolls arbiters and lifts sentences
      * @param arbiters the initial roll
      * @param bond the least deposit of a member, in units of the court's asset
      * @param feePerSeat the fee for each arbiter on a panel, in the same unit
@@ -92,7 +92,7 @@ public record CourtRules(
     /**
      * A bond of 100, a fee of 1 for each seat, an hour for each step, the first asset, and {@link PanelAssumptions#DEFAULT}.
      *
-     * @param authority the key that enrols arbiters, or {@link ClientId#AUTHORITY} for the group's authority
+     * @param authority the key that enrolls arbiters, or {@link ClientId#AUTHORITY} for the group's authority
      * @param arbiters the initial roll, of at most 512 keys
      * @return the default rules
      */

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 public enum CourtStatus {
     /** Only {@link CourtRules#authority} may send this command. */
     NOT_THE_AUTHORITY,
-    /** A client has sent a charge. Only a service may bring one, through {@link Disputes} or {@link Offence}. */
+    /** A client has sent a charge. Only a service may bring one, through {@link Disputes} or {@link Offense}. */
     ONLY_FOR_SERVICES,
     /** The group has not agreed on a time yet, and the command starts a deadline. */
     AGREED_TIME_UNKNOWN,
@@ -47,7 +47,7 @@ public enum CourtStatus {
     WRONG_PHASE,
     /** The case has no price to divide, or its service has declared no {@link Disputes.SplitHandler}. */
     SPLIT_NOT_SUPPORTED,
-    /** Further votes have been revealed, or the other party has no such offer. Look the case up again. */
+    /** Further votes have been revealed, or the other litigant has no such offer. Look the case up again. */
     OFFER_NOT_VALID,
     /** The nonce or vote is not the one that was sealed. */
     SEAL_MISMATCH,

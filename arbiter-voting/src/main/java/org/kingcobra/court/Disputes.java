@@ -47,8 +47,8 @@ import org.kingcobra.mac.Money;
  * }</pre>
  *
  * <p>The accused concedes or contests, a panel of arbiters votes, and the loser may appeal. Missing votes never decide, so
- * a case stays open until a majority, its parties or the authority end it. They can split the amount only if you declare
- * a {@link SplitHandler}. A verdict changes neither party's score or standing.
+ * a case stays open until a majority, its litigants or the authority end it. They can split the amount only if you declare
+ * a {@link SplitHandler}. A verdict changes neither litigant's score or standing.
  *
  * <p>The court does not know your records. Check that the client may dispute one before you call {@link #open}. See
  * docs/how-to/arbitrate.md.
@@ -72,7 +72,7 @@ public final class Disputes<K> {
     @FunctionalInterface
     public interface Handler<K> {
         /**
-         * Runs once for each dispute that one party wins, when the agreed time next advances after the verdict. If it
+         * Runs once for each dispute that one litigant wins, when the agreed time next advances after the verdict. If it
          * refuses or throws, its changes are rolled back, the failure is logged, and it runs again later.
          *
          * @param key the key that was passed to {@link Disputes#open}
@@ -93,14 +93,14 @@ public final class Disputes<K> {
          * Runs once for each such dispute, and is retried like {@link Handler#onVerdict}.
          *
          * @param key the key that was passed to {@link Disputes#open}
-         * @param split the parties' shares, which {@link Split#pay} pays
+         * @param split the litigants' shares, which {@link Split#pay} pays
          * @param call its client is the claimant
          */
         void onSplit(K key, Split split, Invocation call);
     }
 
     /**
-     * A division of the disputed amount, which both parties have agreed on or the authority has ordered.
+     * A division of the disputed amount, which both litigants have agreed on or the authority has ordered.
      *
      * @param claimant the key that has opened the case
      * @param accused the key that gets the rest
@@ -135,28 +135,28 @@ public final class Disputes<K> {
     /** The event that carries a verdict to its service. It is not public, so no service can forge or block it. */
     record Decided(Verdict verdict) {}
 
-    private final String offence;
+    private final String offense;
     private final Duration responseTime;
     private final boolean allowsSplit;
     private final ServiceMap<Long, K> keysByCase;
     private final ServiceIndex<K, Long, K> casesByKey;
-    private final Offence.About about;
+    private final Offense.About about;
 
-    private Disputes(Definition service, String offence, Class<K> keys, Duration responseTime, boolean allowsSplit) {
-        CourtLimits.checkName("the name of an offence", offence);
+    private Disputes(Definition service, String offense, Class<K> keys, Duration responseTime, boolean allowsSplit) {
+        CourtLimits.checkName("the name of an offense", offense);
         CourtRules.checkResponseTime(responseTime);
-        String name = "disputes-" + NOT_IN_MAP_NAMES.replaceFrom(offence, '-');
-        this.offence = offence;
+        String name = "disputes-" + NOT_IN_MAP_NAMES.replaceFrom(offense, '-');
+        this.offense = offense;
         this.responseTime = service.setting("response time of " + name, responseTime);
         this.allowsSplit = service.setting("splits of " + name, allowsSplit);
         keysByCase = service.map(name, Long.class, keys);
         casesByKey = keysByCase.index(name + "-by-key", keys, key -> key);
-        about = Offence.About.NO_MONEY;
-        service.requires(Offence.Ask.class);
+        about = Offense.About.NO_MONEY;
+        service.requires(Offense.Ask.class);
     }
 
-    private Disputes(Disputes<K> declared, Offence.About about) {
-        offence = declared.offence;
+    private Disputes(Disputes<K> declared, Offense.About about) {
+        offense = declared.offense;
         responseTime = declared.responseTime;
         allowsSplit = declared.allowsSplit;
         keysByCase = declared.keysByCase;
@@ -169,15 +169,15 @@ public final class Disputes<K> {
      *
      * @param <K> the type of the service's keys
      * @param service the service, whose group must have a court
-     * @param offence tells arbiters what kind of claim they judge, in at most 64 characters. It also names stored data,
+     * @param offense tells arbiters what kind of claim they judge, in at most 64 characters. It also names stored data,
      *     so keep it in later releases
      * @param keys any class that can be the key of a {@link ServiceMap}
      * @param handler receives the verdicts of these disputes, and no others
      * @return the disputes, for use in the service's handlers
-     * @throws IllegalArgumentException if the offence is blank, too long, or already declared in this service
+     * @throws IllegalArgumentException if the offense is blank, too long, or already declared in this service
      */
-    public static <K> Disputes<K> declare(Definition service, String offence, Class<K> keys, Handler<K> handler) {
-        return declare(service, offence, keys, CourtRules.RESPONSE_TIME_MIN, handler);
+    public static <K> Disputes<K> declare(Definition service, String offense, Class<K> keys, Handler<K> handler) {
+        return declare(service, offense, keys, CourtRules.RESPONSE_TIME_MIN, handler);
     }
 
     /**
@@ -185,17 +185,17 @@ public final class Disputes<K> {
      *
      * @param <K> the type of the service's keys
      * @param service the service, whose group must have a court
-     * @param offence tells arbiters what kind of claim they judge, in at most 64 characters
+     * @param offense tells arbiters what kind of claim they judge, in at most 64 characters
      * @param keys any class that can be the key of a {@link ServiceMap}
      * @param responseTime the least time for each step, up to 30 days. If {@link CourtRules#responseTime} is longer, that
      *     applies, so a service cannot rush the accused or the arbiters
      * @param handler receives the verdicts of these disputes, and no others
      * @return the disputes, for use in the service's handlers
-     * @throws IllegalArgumentException if the time is out of range, or the offence is blank, too long or already declared
+     * @throws IllegalArgumentException if the time is out of range, or the offense is blank, too long or already declared
      */
     public static <K> Disputes<K> declare(
-            Definition service, String offence, Class<K> keys, Duration responseTime, Handler<K> handler) {
-        return new Disputes<>(service, offence, keys, responseTime, /* allowsSplit= */ false).listen(service, handler);
+            Definition service, String offense, Class<K> keys, Duration responseTime, Handler<K> handler) {
+        return new Disputes<>(service, offense, keys, responseTime, /* allowsSplit= */ false).listen(service, handler);
     }
 
     /**
@@ -203,15 +203,15 @@ public final class Disputes<K> {
      *
      * @param <K> the type of the service's keys
      * @param service the service, whose group must have a court
-     * @param offence tells arbiters what kind of claim they judge, in at most 64 characters
+     * @param offense tells arbiters what kind of claim they judge, in at most 64 characters
      * @param keys any class that can be the key of a {@link ServiceMap}
-     * @param handler receives the disputes that one party wins
+     * @param handler receives the disputes that one litigant wins
      * @param splits receives the others
      * @return the disputes, for use in the service's handlers
      */
     public static <K> Disputes<K> declare(
-            Definition service, String offence, Class<K> keys, Handler<K> handler, SplitHandler<K> splits) {
-        return declare(service, offence, keys, CourtRules.RESPONSE_TIME_MIN, handler, splits);
+            Definition service, String offense, Class<K> keys, Handler<K> handler, SplitHandler<K> splits) {
+        return declare(service, offense, keys, CourtRules.RESPONSE_TIME_MIN, handler, splits);
     }
 
     /**
@@ -219,22 +219,22 @@ public final class Disputes<K> {
      *
      * @param <K> the type of the service's keys
      * @param service the service, whose group must have a court
-     * @param offence tells arbiters what kind of claim they judge, in at most 64 characters
+     * @param offense tells arbiters what kind of claim they judge, in at most 64 characters
      * @param keys any class that can be the key of a {@link ServiceMap}
      * @param responseTime the least time for each step, up to 30 days
-     * @param handler receives the disputes that one party wins
+     * @param handler receives the disputes that one litigant wins
      * @param splits receives the others
      * @return the disputes, for use in the service's handlers
      */
     @SuppressWarnings("ParameterNumber") // It combines the two shorter forms.
     public static <K> Disputes<K> declare(
             Definition service,
-            String offence,
+            String offense,
             Class<K> keys,
             Duration responseTime,
             Handler<K> handler,
             SplitHandler<K> splits) {
-        Disputes<K> disputes = new Disputes<>(service, offence, keys, responseTime, /* allowsSplit= */ true);
+        Disputes<K> disputes = new Disputes<>(service, offense, keys, responseTime, /* allowsSplit= */ true);
         return disputes.listen(service, (key, verdict, call) -> {
             if (verdict.ground() instanceof Verdict.Decision decision && decision.outcome() == Verdict.Outcome.SPLIT) {
                 Matter matter = decision.matter();
@@ -262,7 +262,7 @@ public final class Disputes<K> {
      * @return a view of these disputes, on which to call {@link #open}
      */
     public Disputes<K> about(EscrowId escrow) {
-        return new Disputes<>(this, new Offence.About(Optional.of(escrow), Optional.empty()));
+        return new Disputes<>(this, new Offense.About(Optional.of(escrow), Optional.empty()));
     }
 
     /**
@@ -273,11 +273,11 @@ public final class Disputes<K> {
      * @return a view of these disputes, on which to call {@link #open}
      */
     public Disputes<K> aboutPayment(long number) {
-        return new Disputes<>(this, new Offence.About(Optional.empty(), Optional.of(number)));
+        return new Disputes<>(this, new Offense.About(Optional.empty(), Optional.of(number)));
     }
 
     /**
-     * Opens a dispute. The claimant is {@link Invocation#client}, who pays the fee for five seats. Neither party needs to
+     * Opens a dispute. The claimant is {@link Invocation#client}, who pays the fee for five seats. Neither litigant needs to
      * be a member of the court.
      *
      * @param call the command of the claimant, or a timer that such a command has set
@@ -285,7 +285,7 @@ public final class Disputes<K> {
      * @param accused the key that may concede or contest
      * @param question 1 to 512 characters. An arbiter upholds the claim if the answer is yes
      * @param evidence at most 16 KiB, which the two sides, their parties and the panel can read
-     * @return the number of the case, which the parties need for their steps
+     * @return the number of the case, which the litigants need for their steps
      * @throws RefusedException with {@link CourtStatus#ALREADY_DISPUTED},
      *     {@link CourtStatus#ACCUSES_ITSELF}, {@link CourtStatus#CLAIM_MALFORMED}, or with the ledger's refusal of the fee.
      *     The claimant needs room in its storage quota, except for its only open dispute with at most 1 KiB of evidence,
@@ -299,7 +299,7 @@ public final class Disputes<K> {
         });
         Ledger.requireKnown(accused, call); // A verdict may pay it.
         long number =
-                call.call(new Offence.Ask(offence, accused, question, evidence, responseTime, allowsSplit, about));
+                call.call(new Offense.Ask(offense, accused, question, evidence, responseTime, allowsSplit, about));
         return call.withoutQuota(
                 () -> { // The court has decided whether the claimant has room.
                     keysByCase.put(number, key);

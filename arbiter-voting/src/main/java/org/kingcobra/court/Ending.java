@@ -18,7 +18,7 @@ record Ending(Outcome outcome, int claimantPercent, Outcome countsAs, Optional<S
         return new Ending(outcome, outcome.isForClaimant() ? WHOLE : 0, outcome, Optional.empty());
     }
 
-    /** A party must not escape a defeat by a split. It has seen the votes and has agreed, so this frames nobody. */
+    /** A litigant must not escape a defeat by a split. It has seen the votes and has agreed, so this frames nobody. */
     static Ending agreed(CourtCase open, int claimantPercent) {
         Outcome countsAs = Outcome.SPLIT;
         if (2 * claimantPercent > WHOLE

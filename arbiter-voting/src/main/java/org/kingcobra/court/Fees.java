@@ -13,10 +13,10 @@ import org.kingcobra.market.MarketService;
  * fees are refunded, except for the part of the first fee that a losing accused has not covered.
  */
 final class Fees {
-    private record Payer(long caseNumber, ClientId party) {}
+    private record Payer(long caseNumber, ClientId litigant) {}
 
     /**
-     * The fees of one party.
+     * The fees of one litigant.
      *
      * @param credit the amount that a seller's warranty pays if it loses
      */
@@ -48,15 +48,15 @@ final class Fees {
         }
     }
 
-    /** Takes a fee from the party that is the command's client. */
+    /** Takes a fee from the litigant that is the command's client. */
     void collect(CourtCase open, int seats, Invocation call) {
         treasury.collect(fee(open, seats), "fee for case " + open.number(), call);
         addPaid(open, seats, call.client());
     }
 
-    private void addPaid(CourtCase open, int seats, ClientId party) {
+    private void addPaid(CourtCase open, int seats, ClientId litigant) {
         deposits.update(
-                new Payer(open.number(), party),
+                new Payer(open.number(), litigant),
                 Deposit.NONE,
                 old -> new Deposit(old.paid + fee(open, seats), old.credit));
     }
@@ -71,7 +71,7 @@ final class Fees {
 
     /**
      * Pays the arbiters from the loser's fees, and refunds the rest. Once a panel has sat, every outcome costs at
-     * least the first fee. After a split, each party then bears the fees that it has paid.
+     * least the first fee. After a split, each litigant then bears the fees that it has paid.
      *
      * @param warranty the warranty that the accused has lost, which is in the treasury
      * @param lastStep often an arbiter's vote. The payments count against the claimant's storage quota instead
@@ -110,16 +110,16 @@ final class Fees {
         return lack;
     }
 
-    private void refund(CourtCase open, ClientId party, Invocation call) {
-        treasury.pay(party, take(open, party).paid, call);
+    private void refund(CourtCase open, ClientId litigant, Invocation call) {
+        treasury.pay(litigant, take(open, litigant).paid, call);
     }
 
     /**
-     * Shares a party's fees among those who voted for the outcome, with any remainder for the last panel first. Without
+     * Shares a litigant's fees among those who voted for the outcome, with any remainder for the last panel first. Without
      * voters they are burnt, as is the rest of a lost warranty.
      */
-    private void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId party, long warranty, Invocation call) {
-        Deposit deposit = take(open, party);
+    private void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId litigant, long warranty, Invocation call) {
+        Deposit deposit = take(open, litigant);
         long total = deposit.paid + Math.min(deposit.credit, warranty);
         List<ClientId> voters = Lists.reverse(open.panels()).stream()
                 .flatMap(panel -> panel.ballots().stream())
@@ -132,8 +132,8 @@ final class Fees {
         }
     }
 
-    private Deposit take(CourtCase open, ClientId party) {
-        return deposits.remove(new Payer(open.number(), party)).orElse(Deposit.NONE);
+    private Deposit take(CourtCase open, ClientId litigant) {
+        return deposits.remove(new Payer(open.number(), litigant)).orElse(Deposit.NONE);
     }
 
     long held() {

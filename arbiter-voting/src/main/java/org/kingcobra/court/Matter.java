@@ -11,7 +11,7 @@ import org.kingcobra.market.TypeId;
  * The question that an arbiter must decide in a case, together with all the evidence. The texts and bytes come from
  * clients, so treat them as untrusted input.
  *
- * @param offence {@link #POOR_GOODS}, {@link #DENIAL}, or the offence of a service's {@link Disputes}
+ * @param offense {@link #POOR_GOODS}, {@link #DENIAL}, or the offense of a service's {@link Disputes}
  * @param claimant the key that has opened the case
  * @param accused the key against which the charge was brought
  * @param subject the name of the request type, or the service's question
@@ -23,7 +23,7 @@ import org.kingcobra.market.TypeId;
  */
 @API(status = API.Status.STABLE)
 public record Matter(
-        String offence,
+        String offense,
         ClientId claimant,
         ClientId accused,
         String subject,
@@ -40,7 +40,7 @@ public record Matter(
     /**
      * Creates a matter with all its components.
      *
-     * @param offence the kind of claim
+     * @param offense the kind of claim
      * @param claimant the key that has opened the case
      * @param accused the key against which the charge was brought
      * @param subject the name of the request type, or the service's question
@@ -62,7 +62,7 @@ public record Matter(
     }
 
     Matter withMoney(Optional<MoneyTrail> shown) {
-        return new Matter(offence, claimant, accused, subject, type, request, reply, shown);
+        return new Matter(offense, claimant, accused, subject, type, request, reply, shown);
     }
 
     List<ClientId> sides() {

@@ -39,7 +39,7 @@ public record MemberRecord(
     MemberRecord redactedFor(Requester reader) {
         Optional<Sentence> sentence = integrity.sentence.map(full -> new Sentence(
                 full.verdict,
-                full.offence,
+                full.offense,
                 full.evidenceClass,
                 full.victim.filter(reader::mayView),
                 full.until,
@@ -48,7 +48,7 @@ public record MemberRecord(
         List<Score> scores = integrity.scores.stream()
                 .filter(full -> !name.isEmpty())
                 .map(full ->
-                        new Score(full.offence, full.type, full.victim.filter(reader::mayView), full.test, full.points))
+                        new Score(full.offense, full.type, full.victim.filter(reader::mayView), full.test, full.points))
                 .toList();
         List<Note> remarks = notes.stream()
                 .map(full -> full.kind.equals(Note.DECLINES)
@@ -129,7 +129,7 @@ public record MemberRecord(
      */
     public record Sentence(
             long verdict,
-            String offence,
+            String offense,
             EvidenceClass evidenceClass,
             Optional<ClientId> victim,
             Instant until,
@@ -143,7 +143,7 @@ public record MemberRecord(
      * @param victim the buyer, in the test for denial
      * @param points in sixteenths of a bit
      */
-    public record Score(String offence, Optional<TypeId> type, Optional<ClientId> victim, Cusum test, int points) {}
+    public record Score(String offense, Optional<TypeId> type, Optional<ClientId> victim, Cusum test, int points) {}
 
     /**
      * A remark on a member's prices or declines.

@@ -29,9 +29,9 @@ final class MisbehaviorScores {
     private static final int SCORES_SHOWN_PER_KEY = 8;
 
     /** @param victim present if the test watches one pair */
-    record ScoreKey(ClientId key, Offence offence, Optional<TypeId> type, Optional<ClientId> victim) {
-        ScoreKey(ClientId key, Offence offence) {
-            this(key, offence, Optional.empty(), Optional.empty());
+    record ScoreKey(ClientId key, Offense offense, Optional<TypeId> type, Optional<ClientId> victim) {
+        ScoreKey(ClientId key, Offense offense) {
+            this(key, offense, Optional.empty(), Optional.empty());
         }
 
         /** The event whose probability the test's premise bounds. */
@@ -140,7 +140,7 @@ final class MisbehaviorScores {
     /** Takes the observations up to the first pending one. */
     private void advance(ScoreKey key, Invocation call) {
         ScoreState state = scores.getOrDefault(key, ScoreState.NEW);
-        Cusum test = key.offence.test();
+        Cusum test = key.offense.test();
         Run run = state.run;
         long taken = state.taken;
         for (int step = 0; step < OBSERVATIONS_PER_STEP; step++) {
@@ -189,10 +189,10 @@ final class MisbehaviorScores {
                 .limit(SCORES_READ_PER_KEY)
                 .filter(entry -> entry.getValue().run.points > 0)
                 .map(entry -> new Score(
-                        entry.getKey().offence.name(),
+                        entry.getKey().offense.name(),
                         entry.getKey().type,
                         entry.getKey().victim,
-                        entry.getKey().offence.test(),
+                        entry.getKey().offense.test(),
                         entry.getValue().run.points))
                 .sorted(Comparator.comparingInt(Score::points).reversed())
                 .limit(SCORES_SHOWN_PER_KEY)

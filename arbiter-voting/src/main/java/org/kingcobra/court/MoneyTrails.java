@@ -191,7 +191,7 @@ final class MoneyTrails {
                 stored.claimantPercent(),
                 stored.reason());
         return new Verdict(
-                verdict.number(), verdict.at(), verdict.accused(), verdict.offence(), verdict.victim(), shown);
+                verdict.number(), verdict.at(), verdict.accused(), verdict.offense(), verdict.victim(), shown);
     }
 
     private Matter shownTo(Requester reader, long number, Matter matter, List<Panel> panels) {

@@ -82,7 +82,7 @@ final class Panels {
         return new Opening(seatsMin(matter), members.corruptArbitersMax());
     }
 
-    /** The fewest seats for a case that opens now. Arbiters that cannot sit count too, because a party can cause that. */
+    /** The fewest seats for a case that opens now. Arbiters that cannot sit count too, because a litigant can cause that. */
     private int seatsMin(Matter matter) {
         return Math.min(CourtRules.SEATS, members.candidates(matter).size());
     }

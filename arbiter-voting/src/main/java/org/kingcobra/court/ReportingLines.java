@@ -23,7 +23,7 @@ final class ReportingLines {
 
     private record Ranking(List<ClientId> keys) {}
 
-    private record Reorganisation() {}
+    private record Reorganization() {}
 
     private final Definition service;
     private final Members members;
@@ -41,7 +41,7 @@ final class ReportingLines {
                 new Ranking(members.keysAfter(Optional.empty()).toList()));
         isScheduled = service.cell("tree-scheduled", Boolean.class, false);
         service.query(LookUpTree.class, query -> ranking.get().keys);
-        service.timer(Reorganisation.class, (due, call) -> reorganise(call));
+        service.timer(Reorganization.class, (due, call) -> reorganize(call));
         service.on(Members.MembershipChanged.class, this::changed);
         service.on(MarketService.RequestEnded.class, (end, call) -> schedule(call));
         service.on(Verdict.class, this::report);
@@ -66,15 +66,15 @@ final class ReportingLines {
     private void schedule(Invocation call) {
         if (!isScheduled.get()) {
             isScheduled.set(true);
-            call.at(PriceOutlierDetector.nextDay(call), new Reorganisation());
+            call.at(PriceOutlierDetector.nextDay(call), new Reorganization());
         }
     }
 
-    private void reorganise(Invocation call) {
+    private void reorganize(Invocation call) {
         List<ClientId> keys = ranking.get().keys;
         service.spend((long) STEPS_PER_MEMBER * keys.size());
         Predicate<ClientId> isSuspended = key -> members.sentence(key).isPresent();
-        ranking.set(new Ranking(ReportingTree.reorganised(
+        ranking.set(new Ranking(ReportingTree.reorganized(
                 keys, availabilities::qosMillionths, isSuspended, ReportingTree.DEFAULT_MARGIN_MILLIONTHS)));
         isScheduled.set(false);
         if (keys.stream().anyMatch(isSuspended)) {
@@ -92,7 +92,7 @@ final class ReportingLines {
         if (position > 0 && verdict.outcome().isEmpty()) { // The verdict of a case is private.
             call.publish(
                     CourtCommands.subject(keys.get(ReportingTree.parent(position))),
-                    new ChildReported(verdict.accused(), verdict.number(), verdict.offence(), verdict.evidenceClass()));
+                    new ChildReported(verdict.accused(), verdict.number(), verdict.offense(), verdict.evidenceClass()));
         }
         schedule(call);
     }

@@ -86,7 +86,7 @@ final class TradeSamples {
                 .add(matter.accused().key())
                 .add(matter.type().orElseThrow().number())
                 .add(price)
-                .addSized(ByteString.copyFromUtf8(matter.offence()))
+                .addSized(ByteString.copyFromUtf8(matter.offense()))
                 .addSized(matter.request())
                 .digest();
     }

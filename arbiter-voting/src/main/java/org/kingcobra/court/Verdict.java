@@ -27,13 +27,13 @@ import org.kingcobra.market.RequestId;
  * @param number identifies the verdict, and its case if it had one
  * @param at the group's agreed time when the verdict was issued
  * @param accused the key against which the charge was brought
- * @param offence the name of the charge
+ * @param offense the name of the charge
  * @param victim the key that was wronged, or that brought the claim
  * @param ground exactly one kind of evidence
  */
 @API(status = API.Status.STABLE)
 public record Verdict(
-        long number, Instant at, ClientId accused, String offence, Optional<ClientId> victim, Ground ground) {
+        long number, Instant at, ClientId accused, String offense, Optional<ClientId> victim, Ground ground) {
     /** A payer has signed a slip for a coin, and has given the coin to somebody else. */
     public static final String DOUBLE_SPEND = "double spend";
 
@@ -56,7 +56,7 @@ public record Verdict(
     public sealed interface Ground permits Proof, Alarm, Decision {}
 
     /**
-     * Code has verified the offence. The accused is suspended, and loses the bond.
+     * Code has verified the offense. The accused is suspended, and loses the bond.
      *
      * @param subject the subject of the proof, such as a coin. One subject convicts once. {@link Statuses#render}
      *     turns the court's own subjects into sentences
@@ -98,7 +98,7 @@ public record Verdict(
     /**
      * A case has ended. It suspends nobody. On the market, it decides who gets the price, and may be one observation.
      *
-     * @param matter the parties, the question and the evidence
+     * @param matter the litigants, the question and the evidence
      * @param request the disputed request of the market; empty for another service's dispute
      * @param outcome how the case has ended
      * @param lot the seed of the draws, as in {@link CourtCase#lot}
@@ -134,7 +134,7 @@ public record Verdict(
         AWARDED,
         /** The authority has decided for the accused. */
         DISMISSED,
-        /** The parties or the authority have divided the disputed amount by {@link Decision#claimantPercent}. */
+        /** The litigants or the authority have divided the disputed amount by {@link Decision#claimantPercent}. */
         SPLIT;
 
         /**
@@ -177,12 +177,12 @@ public record Verdict(
     public boolean suspends() {
         return ground instanceof Proof
                 || (ground instanceof Alarm
-                        && !isOfTrackRecord(offence)
-                        && !List.of(Matter.POOR_GOODS, Matter.DENIAL).contains(offence));
+                        && !isOfTrackRecord(offense)
+                        && !List.of(Matter.POOR_GOODS, Matter.DENIAL).contains(offense));
     }
 
-    static boolean isOfTrackRecord(String offence) {
-        return List.of(WRONG_VOTES, IDLE_SEATS, FALSE_CLAIMS).contains(offence);
+    static boolean isOfTrackRecord(String offense) {
+        return List.of(WRONG_VOTES, IDLE_SEATS, FALSE_CLAIMS).contains(offense);
     }
 
     /**
@@ -211,13 +211,13 @@ public record Verdict(
      */
     public String explanation() {
         if (ground instanceof Proof proof) {
-            return "Proof of " + offence + ": " + Statuses.render(proof.subject) + ". "
+            return "Proof of " + offense + ": " + Statuses.render(proof.subject) + ". "
                     + (proof.forfeited > 0
                             ? "The bond of " + proof.forfeited + " is forfeited."
                             : "There is no bond to take.")
                     + (proof.compensation > 0 ? " The victim gets " + proof.compensation + "." : "");
         } else if (ground instanceof Alarm alarm) {
-            return "Statistical alarm for " + offence + ": " + Statuses.render(alarm.observed)
+            return "Statistical alarm for " + offense + ": " + Statuses.render(alarm.observed)
                     + ". An honest key raises such an alarm at most once in 2^" + alarm.thresholdBits
                     + " observations. The premise is that " + Statuses.render(alarm.premise) + ".";
         }
@@ -225,7 +225,7 @@ public record Verdict(
     }
 
     private String explanation(Decision decision) {
-        String claim = "The claim of " + offence + " (" + decision.matter.subject() + ") ";
+        String claim = "The claim of " + offense + " (" + decision.matter.subject() + ") ";
         return claim
                 + switch (decision.outcome) {
                     case CONCEDED -> "is conceded.";

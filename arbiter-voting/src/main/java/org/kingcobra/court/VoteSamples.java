@@ -22,7 +22,7 @@ import org.kingcobra.court.Verdict.Outcome;
  *
  * <p>Litigants that collude supply both nonces, and so choose their panel. They can have an honest arbiter outvoted, or
  * give a bad one easy cases. So each account supplies few cases a day. Keys without a party are free accounts, but the
- * authority enrols the arbiters. So the same few arbiters cannot outvote another one again and again.
+ * authority enrolls the arbiters. So the same few arbiters cannot outvote another one again and again.
  */
 final class VoteSamples {
     /** The most claims of one account that count within a day of the first. Nobody else can use them up. */

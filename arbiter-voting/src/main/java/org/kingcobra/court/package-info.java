@@ -6,7 +6,7 @@
  * a proof, a statistical test, or the vote of a {@link Panel} of arbiters.
  *
  * <p>Start with {@link Court}. {@link CourtRules} configures it, {@link CourtCommands} lists its requests, and
- * {@link Disputes} and {@link Offence} let your own service use it. The programs that arbiters and parties run are in
+ * {@link Disputes} and {@link Offense} let your own service use it. The programs that arbiters and litigants run are in
  * {@link org.kingcobra.court.client}. {@code docs/explanation/court.md} explains the design.
  *
  * <p>The court requires the ledger, and works with the market and sensor fusion. It is deterministic: it uses no local

@@ -20,8 +20,8 @@ class ReportingTreeTest {
 
     @Test
     void aMemberRisesOnlyIfItIsBetterByMoreThanTheMargin() {
-        assertEquals(List.of(5, 15), ReportingTree.reorganised(List.of(5, 15), qos -> qos, qos -> false, 10));
-        assertEquals(List.of(16, 5), ReportingTree.reorganised(List.of(5, 16), qos -> qos, qos -> false, 10));
+        assertEquals(List.of(5, 15), ReportingTree.reorganized(List.of(5, 15), qos -> qos, qos -> false, 10));
+        assertEquals(List.of(16, 5), ReportingTree.reorganized(List.of(5, 16), qos -> qos, qos -> false, 10));
     }
 
     @Test
@@ -33,7 +33,7 @@ class ReportingTreeTest {
                     .toArray();
             int[] lot = random.ints(qos.length, 0, 5).toArray();
             int margin = random.nextInt(4) * 100_000;
-            List<Integer> tree = ReportingTree.reorganised(members(qos.length), m -> qos[m], m -> lot[m] == 0, margin);
+            List<Integer> tree = ReportingTree.reorganized(members(qos.length), m -> qos[m], m -> lot[m] == 0, margin);
             assertEquals(members(qos.length), tree.stream().sorted().toList(), "seed " + seed);
             for (int position = 0; position < tree.size(); position++) {
                 int upper = tree.get(position);
@@ -42,7 +42,7 @@ class ReportingTreeTest {
                     assertTrue(isSamePart ? qos[lower] - qos[upper] <= margin : lot[lower] == 0, "seed " + seed);
                 }
             }
-            assertEquals(tree, ReportingTree.reorganised(tree, m -> qos[m], m -> lot[m] == 0, margin), "seed " + seed);
+            assertEquals(tree, ReportingTree.reorganized(tree, m -> qos[m], m -> lot[m] == 0, margin), "seed " + seed);
         }
     }
 
@@ -63,7 +63,7 @@ class ReportingTreeTest {
                     }
                 }
             }
-            List<Integer> tree = ReportingTree.reorganised(members(qos.length), m -> qos[m], m -> false, 0);
+            List<Integer> tree = ReportingTree.reorganized(members(qos.length), m -> qos[m], m -> false, 0);
             long total = IntStream.range(1, qos.length)
                     .mapToLong(position -> qos[tree.get(ReportingTree.parent(position))])
                     .sum();
@@ -93,7 +93,7 @@ class ReportingTreeTest {
                         : Qos.afterReply(qos[member], random.nextInt(500), 1_000);
             }
             int[] before = parents(tree);
-            tree = ReportingTree.reorganised(tree, m -> qos[m], m -> false, margin);
+            tree = ReportingTree.reorganized(tree, m -> qos[m], m -> false, margin);
             int[] after = parents(tree);
             changes += day < 0
                     ? 0

@@ -33,7 +33,7 @@ import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.LookUpTree;
 import org.kingcobra.court.CourtCommands.StoredCitation;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.MemberRecord.Note;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.market.MarketCommands.DeclineRequest;
@@ -52,12 +52,12 @@ class AdviceTest {
     private static final TypeId APPRAISED = new TypeId(2);
 
     private final CourtFixture court = withRoll(0, 0, Services.mount("police", PartyMarket::declareConvict));
-    private final Party buyer = court.party("buyer", 500);
+    private final Trader buyer = court.trader("buyer", 500);
 
     @Test
     void routerPrefersTheBestQosForEachOpenRequest() {
-        Party senior = court.seller("senior", 500);
-        Party junior = court.seller("junior", 500);
+        Trader senior = court.seller("senior", 500);
+        Trader junior = court.seller("junior", 500);
         buyer.order(senior);
         court.pass(FRAME);
         List<ClientId> chosen = Stream.generate(
@@ -70,8 +70,8 @@ class AdviceTest {
     /** A broken seller declines at once. It has no open requests, so it would otherwise get every order. */
     @Test
     void routerAvoidsASellerFromItsDeclineUntilItsNextReply() {
-        Party senior = court.seller("senior", 500);
-        Party junior = court.seller("junior", 500);
+        Trader senior = court.seller("senior", 500);
+        Trader junior = court.seller("junior", 500);
         IntStream.range(0, 3).forEach(order -> senior.client.call(new DeclineRequest(buyer.order(senior), "broken")));
         ServiceRequest avoiding = buyer.order(GOODS, Optional.empty(), PRICE);
         assertEquals(junior.key, avoiding.provider());
@@ -82,8 +82,8 @@ class AdviceTest {
 
     @Test
     void reliableMemberRisesToTheTopAndHearsOfItsChildren() {
-        Party idle = court.seller("idle", 100);
-        Party reliable = court.seller("reliable", 1_000, 200);
+        Trader idle = court.seller("idle", 100);
+        Trader reliable = court.seller("reliable", 1_000, 200);
         List<ChildReported> heard = new ArrayList<>();
         reliable.client.on(ChildReported.class, CourtCommands.subject(reliable.key), heard::add);
         IntStream.range(0, 10).forEach(trade -> buyer.buy(reliable, GOOD));
@@ -94,8 +94,8 @@ class AdviceTest {
         court.pass(Duration.ofDays(1));
         assertEquals(List.of(reliable.key, idle.key), buyer.client.call(new LookUpTree()));
 
-        court.enrolHonest(0);
-        long number = court.party("buyer", 100).dispute(buyer.buy(idle, POOR));
+        court.enrollHonest(0);
+        long number = court.trader("buyer", 100).dispute(buyer.buy(idle, POOR));
         idle.client.call(new Concede(number));
         assertEquals(List.of(), heard, "a case is private");
         buyer.client.call(new PartyMarket.Convict(idle.key, buyer.key));
@@ -104,7 +104,7 @@ class AdviceTest {
 
     @Test
     void memberCitesALimitedNumberOfKeysAndCanWithdraw() {
-        Party member = court.seller("member", 0);
+        Trader member = court.seller("member", 0);
         assertRefused(CourtStatus.NOT_A_MEMBER, buyer.client, new Cite(member.key, 1));
         assertRefused(CourtStatus.CITES_ITSELF, member.client, new Cite(member.key, 10));
         IntFunction<ClientId> outsider =
@@ -133,8 +133,8 @@ class AdviceTest {
                         /* value= */ 45)));
         Map<String, Long> prices =
                 ImmutableMap.of("fair", 20L, "ring a", 50L, "ring b", 50L, "supplier", 50L, "dear", 100L);
-        Map<String, Party> sellers = Maps.toMap(prices.keySet(), name -> court.seller(name, 0));
-        Function<String, Party> named = name -> requireNonNull(sellers.get(name));
+        Map<String, Trader> sellers = Maps.toMap(prices.keySet(), name -> court.seller(name, 0));
+        Function<String, Trader> named = name -> requireNonNull(sellers.get(name));
         prices.forEach((name, price) ->
                 named.apply(name).client.call(new RegisterOffer(APPRAISED, "goods", price, 0, Optional.empty())));
         assertRefused(
@@ -146,7 +146,7 @@ class AdviceTest {
         for (int day = 0; day < 12; day++) {
             assertEquals(List.of(), named.apply("dear").record().notes());
             prices.forEach((name, price) -> {
-                Party customer = customers.containsKey(name) ? named.apply(customers.get(name)) : buyer;
+                Trader customer = customers.containsKey(name) ? named.apply(customers.get(name)) : buyer;
                 RequestId request =
                         customer.order(APPRAISED, Optional.of(key(name)), price).id();
                 named.apply(name).client.call(new ReplyToRequest(request, price, GOOD));

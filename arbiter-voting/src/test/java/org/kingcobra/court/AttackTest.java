@@ -25,10 +25,10 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.CourtCommands.Dispute;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Leave;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerStatus;
@@ -51,7 +51,7 @@ class AttackTest {
     private static final TypeId OTHER = new TypeId(2);
     private static final TypeTerms DISPUTABLE = TypeTerms.NONE.withDisputeWindowMicros(micros(WINDOW));
 
-    private static void defineAndOffer(Party seller, TypeTerms terms) {
+    private static void defineAndOffer(Trader seller, TypeTerms terms) {
         seller.client.call(new DefineType(OTHER, "other", Optional.empty(), terms));
         seller.client.call(new RegisterOffer(OTHER, "other", PRICE, micros(FRAME), Optional.empty()));
     }
@@ -61,13 +61,13 @@ class AttackTest {
     @Tag("full")
     void aFloodClosesNoShopAndPushesOutNeitherGoodsNorVerdicts() {
         CourtFixture court = withRoll(5, 0);
-        Party honest = court.seller("honest", 1_000);
-        Party buyer = court.party("buyer", 100);
+        Trader honest = court.seller("honest", 1_000);
+        Trader buyer = court.trader("buyer", 100);
         RequestId bought = buyer.buy(honest, GOOD);
         long verdict = buyer.dispute(buyer.buy(honest, POOR));
         court.run();
-        Party cheat = court.member("cheat", 0);
-        Party puppet = court.party("puppet", 100_000);
+        Trader cheat = court.member("cheat", 0);
+        Trader puppet = court.trader("puppet", 100_000);
         cheat.client.call(new RegisterOffer(
                 CourtFixture.GOODS, "goods", 20, 0, Optional.empty(), Optional.of(0), Optional.empty()));
         Buy own = new Buy(CourtFixture.GOODS, 20, "own", Optional.of(cheat.key), Optional.empty())
@@ -91,7 +91,7 @@ class AttackTest {
     @Test
     void aSellerCannotSwitchTheTermsBeforeAnOrder() {
         CourtFixture court = withRoll(5, 0);
-        Party cheat = court.seller("cheat", 100);
+        Trader cheat = court.seller("cheat", 100);
         defineAndOffer(cheat, DISPUTABLE);
         cheat.client.call(new WithdrawOffer(OTHER));
         cheat.client.call(new DeleteType(OTHER));
@@ -102,7 +102,7 @@ class AttackTest {
         defineAndOffer(cheat, TypeTerms.NONE);
         assertRefused(
                 MarketStatus.TERMS_NOT_MET,
-                court.party("buyer", 100).client,
+                court.trader("buyer", 100).client,
                 new Buy(OTHER, PRICE, "order").on(OrderTerms.of(DISPUTABLE)));
     }
 
@@ -110,8 +110,8 @@ class AttackTest {
     @Test
     void replyOfAnotherTypeOvertakesNothing() {
         CourtFixture court = withRoll(5, 0);
-        Party seller = court.seller("seller", 100);
-        Party rival = court.party("rival", 100);
+        Trader seller = court.seller("seller", 100);
+        Trader rival = court.trader("rival", 100);
         defineAndOffer(seller, DISPUTABLE);
 
         RequestId queued = rival.order(seller);
@@ -125,8 +125,8 @@ class AttackTest {
     @Test
     void sellerCannotHideFromTheJudgesByDeletingItsType() {
         CourtFixture court = withRoll(5, 0);
-        Party cheat = court.seller("cheat", 100);
-        Party buyer = court.party("buyer", 100);
+        Trader cheat = court.seller("cheat", 100);
+        Trader buyer = court.trader("buyer", 100);
         defineAndOffer(cheat, DISPUTABLE);
 
         RequestId request = buyer.order(OTHER, Optional.of(cheat.key), PRICE).id();
@@ -147,7 +147,7 @@ class AttackTest {
             service.command(
                     Accuse.class,
                     (unused, call) ->
-                            Offence.named("littering").ask(call, CourtFixture.key("suspect"), "Is this litter?", GOOD));
+                            Offense.named("littering").ask(call, CourtFixture.key("suspect"), "Is this litter?", GOOD));
         }
     }
 
@@ -155,14 +155,14 @@ class AttackTest {
     @Test
     void disputeOfAServiceIsNotFree() {
         CourtFixture court = withRoll(5, 0, Services.mount(Park::new));
-        assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, court.party("stranger", 0).client, new Accuse());
+        assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, court.trader("stranger", 0).client, new Accuse());
     }
 
     @Test
     void stagedDisputesCrowdOutNeitherAnotherClaimantNorABuyer() {
         CourtFixture court = withRoll(5, 0, Services.mount(Park::new));
-        Party puppet = court.party("puppet", 1_000);
-        Party asker = court.party("asker", 100);
+        Trader puppet = court.trader("puppet", 1_000);
+        Trader asker = court.trader("asker", 100);
         RequestId request = puppet.buy(court.seller("seller", 100), GOOD);
         court.harness.service(Park.class).storage.limitTo(1);
         puppet.client.call(new Accuse());
@@ -175,11 +175,11 @@ class AttackTest {
     @Test
     void bondedMembersDoNotCrowdOutArbiters() {
         CourtFixture court = new CourtFixture(List.of(), rules -> Court.mount(rules, new Court.Capacity(2, 100)));
-        Party first = court.seller("first", 0);
+        Trader first = court.seller("first", 0);
         court.seller("second", 0);
-        assertRefused(CourtStatus.COURT_FULL, court.party("third", 100).client, new Join("third"));
+        assertRefused(CourtStatus.COURT_FULL, court.trader("third", 100).client, new Join("third"));
 
-        court.authority.call(new Enrol(CourtFixture.key("arbiter")));
+        court.authority.call(new Enroll(CourtFixture.key("arbiter")));
         first.client.call(new Join("a new name"));
     }
 
@@ -187,8 +187,8 @@ class AttackTest {
     @Test
     void declinedJunkLowersNoQos() {
         CourtFixture court = withRoll(0, 0);
-        Party seller = court.seller("seller", 100);
-        Party rival = court.party("rival", 100);
+        Trader seller = court.seller("seller", 100);
+        Trader rival = court.trader("rival", 100);
         IntStream.range(0, 3).forEach(order -> seller.client.call(new DeclineRequest(rival.order(seller), "junk")));
 
         assertEquals(Qos.INITIAL_MILLIONTHS, seller.record().availability().qosMillionths());
@@ -199,12 +199,12 @@ class AttackTest {
     void smallCoinsInTheCourtsAccountLockNoBond() {
         long bond = 5_000;
         CourtFixture court = new CourtFixture(List.of(), rules -> Court.mount(rules.withBond(bond)));
-        Party honest = court.party("honest", 0);
+        Trader honest = court.trader("honest", 0);
         court.authority.call(new Mint(bond, 1, honest.key));
         honest.client.call(new Join("honest"));
-        List<Party> attackers = List.of(court.party("first", 0), court.party("second", 0));
+        List<Trader> attackers = List.of(court.trader("first", 0), court.trader("second", 0));
         attackers.forEach(attacker -> court.authority.call(new Mint(1_000, 1, attacker.key)));
-        for (Party attacker : attackers) {
+        for (Trader attacker : attackers) {
             IntStream.range(0, 125).forEach(i -> court.authority.call(new Mint(1, 32, attacker.key)));
             attacker.client.call(new Join("attacker"));
             attacker.client.call(new Leave());

@@ -16,7 +16,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Contest;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Leave;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
@@ -37,10 +37,10 @@ class CandidatesTest {
     private Client claimant = market.client("ann buyer");
     private Client accused = market.client("eve seller");
 
-    private void enrol(String party, int count) {
+    private void enroll(String party, int count) {
         for (int i = 0; i < count; i++) {
             roll.add(party + " " + i);
-            authority.call(new Enrol(market.client(party + " " + i).id()));
+            authority.call(new Enroll(market.client(party + " " + i).id()));
         }
     }
 
@@ -92,8 +92,8 @@ class CandidatesTest {
     @ParameterizedTest
     @ValueSource(strings = {"judge", "ann", "eve", "sam"})
     void corruptQuarterLosesAtWhicheverPartyItsLitigantSignsUp(String party) {
-        enrol("ann", 2);
-        enrol("eve", 3);
+        enroll("ann", 2);
+        enroll("eve", 3);
         accused = market.client(party + " seller");
         long number = accuse();
 
@@ -108,7 +108,7 @@ class CandidatesTest {
     /** Two corrupt arbiters need two mistakes among the four honest ones. */
     @Test
     void litigantsThatAreArbitersTakeNoCorruptArbiterWithThem() {
-        enrol("ann", 1);
+        enroll("ann", 1);
         claimant = market.client("ann 0");
         accused = market.client("judge 0");
         long number = accuse();
@@ -122,7 +122,7 @@ class CandidatesTest {
 
     @Test
     void revokedArbitersTakeNoCorruptArbiterWithThem() {
-        enrol("eve", 5);
+        enroll("eve", 5);
         revoke(roll.subList(0, 3));
         assertEquals(192_026, seatByLot(accuse()).errorMillionths(), 1, "five of nine, with three corrupt");
 
@@ -132,7 +132,7 @@ class CandidatesTest {
 
     @Test
     void fewerCandidatesThanCorruptArbitersCanAllBeCorrupt() {
-        enrol("eve", 5);
+        enroll("eve", 5);
         long number = accuse();
         leave(roll.subList(0, 10));
 
@@ -142,7 +142,7 @@ class CandidatesTest {
 
     @Test
     void arbitersThatLeaveBeforeTheDrawTakeNoCorruptArbiterWithThem() {
-        enrol("eve", 5);
+        enroll("eve", 5);
         long number = accuse();
         leave(roll.subList(0, 7));
 
@@ -152,7 +152,7 @@ class CandidatesTest {
     @Test
     void redrawAllowsForTheCorruptArbitersOfAnEarlierDraw() {
         long number = accuse();
-        enrol("eve", 5);
+        enroll("eve", 5);
         seatWholeRoll(number);
         leave(roll.subList(0, 7));
         market.harness.advance(Duration.ofDays(1));
@@ -165,7 +165,7 @@ class CandidatesTest {
     /** With six corrupt arbiters, an error of 0.1 % needs 19 seats of 24, but 21 seats of 23. */
     @Test
     void appealIsSizedForTheArbitersThatCanSit() {
-        enrol("eve", 17);
+        enroll("eve", 17);
         long number = accuse();
         seatByLot(number);
         vote(number, "");

@@ -53,7 +53,7 @@ import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.market.TypeId;
 import org.kingcobra.market.TypeTerms;
 
-/** A ledger, a market and a court in one thread, with the shipped programs of arbiters and parties. */
+/** A ledger, a market and a court in one thread, with the shipped programs of arbiters and litigants. */
 final class CourtFixture {
     static final TypeId GOODS = new TypeId(1);
     static final long PRICE = 10;
@@ -116,8 +116,8 @@ final class CourtFixture {
         programs.put(identity.id(), new Arbiter(harness.client(identity), identity, judge)::step);
     }
 
-    void enrolHonest(int number) {
-        authority.call(new CourtCommands.Enrol(key("arbiter " + number)));
+    void enrollHonest(int number) {
+        authority.call(new CourtCommands.Enroll(key("arbiter " + number)));
         startArbiter(number, HONEST);
     }
 
@@ -143,13 +143,13 @@ final class CourtFixture {
     }
 
     /** A participant with a running litigant. */
-    final class Party {
+    final class Trader {
         final Identity identity;
         final Client client;
         final ClientId key;
         Litigant litigant;
 
-        Party(String name) {
+        Trader(String name) {
             identity = identity(name);
             client = harness.client(identity);
             key = identity.id();
@@ -178,15 +178,15 @@ final class CourtFixture {
             return client.call(new LookUpMember(key));
         }
 
-        int points(String offence) {
+        int points(String offense) {
             return record().integrity().scores().stream()
-                    .filter(score -> score.offence().equals(offence))
+                    .filter(score -> score.offense().equals(offense))
                     .mapToInt(MemberRecord.Score::points)
                     .sum();
         }
 
         /** Orders with a coin that is minted for it. */
-        RequestId order(Party seller) {
+        RequestId order(Trader seller) {
             return order(GOODS, Optional.of(seller.key), PRICE).id();
         }
 
@@ -201,7 +201,7 @@ final class CourtFixture {
                     id, type, seller, price, List.of(coin), 0, ByteString.copyFromUtf8(body), Optional.empty()));
         }
 
-        RequestId buy(Party seller, ByteString goods) {
+        RequestId buy(Trader seller, ByteString goods) {
             RequestId request = order(seller);
             seller.reply(request, goods);
             return request;
@@ -217,27 +217,27 @@ final class CourtFixture {
     }
 
     /** A key with this much money. */
-    Party party(String name, int money) {
+    Trader trader(String name, int money) {
         if (money > 0) {
             authority.call(new MintAmount(money, key(name)));
         }
-        return new Party(name);
+        return new Trader(name);
     }
 
     /** A member, whose trades the test can observe. It has this much money left. */
-    Party member(String name, int money) {
-        Party member = party(name, money + 100);
+    Trader member(String name, int money) {
+        Trader member = trader(name, money + 100);
         member.client.call(new Join(name));
         return member;
     }
 
     /** A member that offers the goods, and has this much money left. */
-    Party seller(String name, int money) {
+    Trader seller(String name, int money) {
         return seller(name, money, 100);
     }
 
-    Party seller(String name, int money, int bond) {
-        Party seller = party(name, money + bond);
+    Trader seller(String name, int money, int bond) {
+        Trader seller = trader(name, money + bond);
         seller.client.call(new Join(name, Optional.of((long) bond)));
         seller.client.call(new RegisterOffer(GOODS, "goods", PRICE, micros(FRAME), Optional.empty()));
         return seller;

@@ -15,13 +15,13 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Join;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.market.RequestId;
 
 class CourtSettingsTest {
     private final CourtFixture court = CourtFixture.withRoll(5, 0);
-    private final Party seller = court.seller("seller", 100);
-    private final Party buyer = court.party("buyer", 100);
+    private final Trader seller = court.seller("seller", 100);
+    private final Trader buyer = court.trader("buyer", 100);
 
     @AfterEach
     void theBooksAreRight() {
@@ -39,7 +39,7 @@ class CourtSettingsTest {
         assertEquals(Standing.GOOD, seller.record().standing());
         seller.client.call(new Join("seller"));
         assertEquals(100, seller.record().bond());
-        Party newcomer = court.party("newcomer", 200);
+        Trader newcomer = court.trader("newcomer", 200);
         assertRefused(CourtStatus.BOND_TOO_SMALL, newcomer.client, new Join("newcomer", Optional.of(100L)));
         newcomer.client.call(new Join("newcomer"));
         assertEquals(200, newcomer.record().bond());

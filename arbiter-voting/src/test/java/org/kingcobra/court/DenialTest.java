@@ -19,23 +19,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.advice.Qos;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.court.CourtCommands.Dispute;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.market.RequestId;
 
 /** An outage lowers the quality of service. Only a seller that serves others meanwhile can be accused of denial. */
 class DenialTest {
     private final CourtFixture court = withRoll(5, 0);
-    private final Party seller = court.seller("seller", 100, 1_000);
-    private final Party victim = court.party("victim", 200);
-    private final Party other = court.party("other", 100);
+    private final Trader seller = court.seller("seller", 100, 1_000);
+    private final Trader victim = court.trader("victim", 200);
+    private final Trader other = court.trader("other", 100);
 
     @AfterEach
     void theBooksAreRight() {
         court.assertSound();
     }
 
-    private void deny(Party denier) {
+    private void deny(Trader denier) {
         RequestId ignored = victim.order(denier);
         other.buy(denier, GOOD);
         court.pass(FRAME);
@@ -87,7 +87,7 @@ class DenialTest {
 
     @Test
     void sellersThatDenyOneBuyerAreFoundAtHerSixthRequestAndListedTogether() {
-        Party partner = court.seller("partner", 100, 1_000);
+        Trader partner = court.seller("partner", 100, 1_000);
         for (int request = 0; request < 6; request++) {
             assertEquals(List.of(), court.convictions());
             deny(seller);

@@ -34,12 +34,12 @@ import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Dispute;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.court.client.Arbiter;
@@ -59,8 +59,8 @@ class DisputeTest {
     };
 
     private final CourtFixture court = withRoll(5, 0);
-    private final Party seller = court.seller("seller", 100);
-    private final Party buyer = court.member("buyer", 100);
+    private final Trader seller = court.seller("seller", 100);
+    private final Trader buyer = court.member("buyer", 100);
 
     @AfterEach
     void theBooksAreRight() {
@@ -137,7 +137,7 @@ class DisputeTest {
 
     @Test
     void missedNonceConvenesTheWholeRoll() {
-        IntStream.range(5, 9).forEach(court::enrolHonest);
+        IntStream.range(5, 9).forEach(court::enrollHonest);
         long number = buyer.dispute(buyer.buy(seller, POOR));
         buyer.stop();
         court.run();
@@ -150,7 +150,7 @@ class DisputeTest {
 
     @Test
     void theWholeRollJudgesTheGoodsOfAnAbsentSeller() {
-        IntStream.range(5, 9).forEach(court::enrolHonest);
+        IntStream.range(5, 9).forEach(court::enrollHonest);
         seller.stop();
         long ofPoor = buyer.dispute(buyer.buy(seller, POOR));
         long ofGood = buyer.dispute(buyer.buy(seller, GOOD));
@@ -163,7 +163,7 @@ class DisputeTest {
 
     @Test
     void disputeWithoutANonceNeedsNoFurtherStep() {
-        IntStream.range(5, 9).forEach(court::enrolHonest);
+        IntStream.range(5, 9).forEach(court::enrollHonest);
         buyer.stop();
         long number = buyer.client.call(new Dispute(buyer.buy(seller, GOOD)));
         court.run();
@@ -180,7 +180,7 @@ class DisputeTest {
         court.pass(Duration.ofDays(10));
         assertEquals(List.of(95L, 80L), List.of(buyer.balance(), seller.balance()));
 
-        court.enrolHonest(5);
+        court.enrollHonest(5);
         court.pass(Duration.ZERO);
         court.run();
         assertEquals(Outcome.UPHELD, court.outcome(number));
@@ -188,7 +188,7 @@ class DisputeTest {
 
     @Test
     void appealOfAnAbsentSellerWaitsIfTooFewArbitersRemain() {
-        IntStream.range(5, 9).forEach(court::enrolHonest);
+        IntStream.range(5, 9).forEach(court::enrollHonest);
         long number = buyer.dispute(buyer.buy(seller, POOR));
         seller.litigant.step().join();
         seller.stop();
@@ -197,7 +197,7 @@ class DisputeTest {
 
         court.pass(RESPONSE);
         assertEquals(CourtCase.Phase.WAITING, court.openCase(number).phase());
-        IntStream.range(9, 15).forEach(court::enrolHonest);
+        IntStream.range(9, 15).forEach(court::enrollHonest);
         court.pass(Duration.ofDays(1));
         court.run();
         assertEquals(Outcome.UPHELD, court.outcome(number));
@@ -208,8 +208,8 @@ class DisputeTest {
         Duration step = Duration.ofDays(21);
         CourtFixture slow =
                 new CourtFixture(Collections.nCopies(5, HONEST), rules -> Court.mount(rules.withResponseTime(step)));
-        Party cheat = slow.seller("seller", 0, 200);
-        Party victim = slow.party("buyer", 100);
+        Trader cheat = slow.seller("seller", 0, 200);
+        Trader victim = slow.trader("buyer", 100);
         long number = victim.dispute(victim.buy(cheat, POOR));
         cheat.client.call(new CourtCommands.Leave());
         slow.pass(step);
@@ -293,7 +293,7 @@ class DisputeTest {
 
     @Test
     void sellerWithoutMoneyContestsOnItsBond() {
-        Party poor = court.seller("poor", 0, 400);
+        Trader poor = court.seller("poor", 0, 400);
         List<RequestId> bought =
                 Stream.generate(() -> buyer.buy(poor, GOOD)).limit(8).toList();
         bought.forEach(buyer::dispute);
@@ -303,7 +303,7 @@ class DisputeTest {
                 List.of(80L, 400L, Standing.GOOD),
                 List.of(poor.balance(), poor.record().bond(), poor.record().standing()));
 
-        Party cheat = court.seller("cheat", 0, 200);
+        Trader cheat = court.seller("cheat", 0, 200);
         buyer.dispute(buyer.buy(cheat, POOR));
         court.run();
         assertEquals(
@@ -323,9 +323,9 @@ class DisputeTest {
     @Test
     void savedUpDefectsRaiseNoAlarmButSixInARowDo() {
         court.seller("seller", 0, 200).follow(CONCEDING);
-        Map<RequestId, Party> defects = new TreeMap<>();
+        Map<RequestId, Trader> defects = new TreeMap<>();
         for (int trade = 0; trade < 80; trade++) {
-            Party customer = court.member("customer " + trade, 100);
+            Trader customer = court.member("customer " + trade, 100);
             RequestId request = customer.buy(seller, trade % 10 == 0 ? POOR : GOOD);
             if (trade % 10 == 0) {
                 defects.put(request, customer);
@@ -339,7 +339,7 @@ class DisputeTest {
 
         for (int trade = 0; trade < 6; trade++) {
             assertEquals(List.of(), court.convictions());
-            Party victim = court.member("victim " + trade, 100);
+            Trader victim = court.member("victim " + trade, 100);
             victim.dispute(victim.buy(seller, POOR));
             court.run();
         }
@@ -354,8 +354,8 @@ class DisputeTest {
         boolean[] isWrong = {true};
         CourtFixture large =
                 new CourtFixture(Collections.nCopies(32, matter -> (isWrong[0] ? CORRUPT : HONEST).judge(matter)));
-        Party honest = large.seller("seller", 100);
-        Party rival = large.party("rival", 100);
+        Trader honest = large.seller("seller", 100);
+        Trader rival = large.trader("rival", 100);
         long number = rival.dispute(rival.buy(honest, GOOD));
         honest.litigant.step().join();
         honest.stop();
@@ -376,8 +376,8 @@ class DisputeTest {
     }
 
     @Test
-    void partyOnTheRollDoesNotJudgeItsOwnCase() {
-        List.of(seller, buyer).forEach(party -> court.authority.call(new Enrol(party.key)));
+    void litigantOnTheRollDoesNotJudgeItsOwnCase() {
+        List.of(seller, buyer).forEach(litigant -> court.authority.call(new Enroll(litigant.key)));
         IntStream.range(3, 5).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
         long number = buyer.dispute(buyer.buy(seller, POOR));
         seller.litigant.step().join();
@@ -398,7 +398,7 @@ class DisputeTest {
         }
     }
 
-    /** A party that knew the whole seed beforehand could choose its panel. */
+    /** A litigant that knew the whole seed beforehand could choose its panel. */
     @Test
     void bothNoncesSeedTheLot() {
         Digest ofBuyer = Digest.of(GOOD);
@@ -414,7 +414,7 @@ class DisputeTest {
 
     @Test
     void appealTakesNoSealOfTheFirstPanelAndIsFinalAlthoughTheRollGrows() {
-        IntStream.range(5, 7).forEach(court::enrolHonest);
+        IntStream.range(5, 7).forEach(court::enrollHonest);
         long number = buyer.dispute(buyer.buy(seller, POOR));
         seller.litigant.step().join();
         seller.stop();
@@ -423,7 +423,7 @@ class DisputeTest {
         assertEquals(7, court.openCase(number).panel().seats());
         assertRefused(CourtStatus.WRONG_PHASE, court.harness.client("arbiter 0"), new SealVote(number, 0, Digest.ZERO));
 
-        IntStream.range(7, 32).forEach(i -> court.authority.call(new Enrol(key("arbiter " + i))));
+        IntStream.range(7, 32).forEach(i -> court.authority.call(new Enroll(key("arbiter " + i))));
         court.run();
         assertEquals(Outcome.UPHELD, court.outcome(number));
     }

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.court.client.Litigant;
 
@@ -30,17 +30,17 @@ class FramingTest {
         }
     };
 
-    private static CourtFixture siege(Litigant.Policy defence) {
+    private static CourtFixture siege(Litigant.Policy defense) {
         Random random = new Random(1);
         Judge fallible = matter -> (random.nextInt(20) == 0 ? CORRUPT : HONEST).judge(matter);
         CourtFixture court = new CourtFixture(IntStream.range(0, 64)
                 .mapToObj(i -> i < 16 ? CORRUPT : fallible)
                 .toList());
-        Party seller = court.seller("seller", 1_000);
-        seller.follow(defence);
+        Trader seller = court.seller("seller", 1_000);
+        seller.follow(defense);
 
         for (int trade = 0; trade < TRADES && alarms(court).isEmpty(); trade++) {
-            Party rival = court.member("rival " + trade, 100);
+            Trader rival = court.member("rival " + trade, 100);
             rival.follow(NO_APPEAL);
             rival.dispute(rival.buy(seller, GOOD));
             court.run();

@@ -23,7 +23,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.Dispute;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.PartyMarket.Accuse;
@@ -158,15 +158,15 @@ class ManyKeysTest {
         Client authority = market.client("judge");
         Client accused = market.client("sam");
         PartyMarket.ARBITERS.forEach(name -> new GroupAuthority(authority).revoke(CourtFixture.key(name)));
-        assertRefused(CourtStatus.NOT_AN_ARBITER, authority, new Enrol(CourtFixture.key("without a permit")));
-        authority.call(new Enrol(market.client("eve 1").id()));
+        assertRefused(CourtStatus.NOT_AN_ARBITER, authority, new Enroll(CourtFixture.key("without a permit")));
+        authority.call(new Enroll(market.client("eve 1").id()));
         for (Client party : List.of(buyer, accused)) {
             assertThrows(MoreApprovalsNeededException.class, () -> new GroupAuthority(party).suspend("eve"));
         }
         new GroupAuthority(authority).suspend("eve");
         assertEquals(List.of(), panelAgainst(accused).ballots());
 
-        authority.call(new Enrol(market.client("bob 1").id()));
+        authority.call(new Enroll(market.client("bob 1").id()));
         Panel panel = panelAgainst(accused);
         assertEquals(List.of(5, 1), List.of(panel.seats(), panel.ballots().size()));
     }
@@ -175,7 +175,7 @@ class ManyKeysTest {
     void revokedPermitsDoNotShrinkAPanel() {
         Client authority = market.client("judge");
         List.of("bob 1", "bob 2")
-                .forEach(name -> authority.call(new Enrol(market.client(name).id())));
+                .forEach(name -> authority.call(new Enroll(market.client(name).id())));
         long number = buyer.call(new Accuse(market.client("sam").id(), "photo"));
         market.client("sam").call(new Contest(number));
         PartyMarket.ARBITERS.forEach(name -> new GroupAuthority(authority).revoke(CourtFixture.key(name)));

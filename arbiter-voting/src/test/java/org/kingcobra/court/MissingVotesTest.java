@@ -25,7 +25,7 @@ import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.ListDueReveals;
 import org.kingcobra.court.CourtCommands.OfferSplit;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.court.client.Arbiter;
@@ -34,8 +34,8 @@ import org.kingcobra.court.client.Judge;
 /** Absent or overloaded arbiters delay a case, and never decide it. The arbiters here act only when a test says so. */
 class MissingVotesTest {
     private final CourtFixture court = CourtFixture.withRoll(5, 0);
-    private final Party seller = court.seller("seller", 1_000);
-    private final Party buyer = court.member("buyer", 1_000);
+    private final Trader seller = court.seller("seller", 1_000);
+    private final Trader buyer = court.member("buyer", 1_000);
     private final List<ClientId> roll =
             IntStream.range(0, 9).mapToObj(i -> key("arbiter " + i)).toList();
 
@@ -72,7 +72,7 @@ class MissingVotesTest {
     }
 
     private long appealedCase() {
-        IntStream.range(5, 9).forEach(court::enrolHonest);
+        IntStream.range(5, 9).forEach(court::enrollHonest);
         long number = contestedCase();
         vote(roll, Vote.UPHOLD);
         seller.client.call(new Appeal(number));
@@ -81,7 +81,7 @@ class MissingVotesTest {
 
     @Test
     void minorityThatAlwaysVotesGainsNothingByRedraws() {
-        IntStream.range(5, 9).forEach(court::enrolHonest);
+        IntStream.range(5, 9).forEach(court::enrollHonest);
         long number = contestedCase();
         List<ClientId> honest = court.openCase(number).awaited();
         for (int draw = 0; draw < 5; draw++) {
@@ -95,7 +95,7 @@ class MissingVotesTest {
 
     @Test
     void otherArbitersTakeOverFromAbsentOnesAndTheSlowestAreNotBlamed() {
-        IntStream.range(5, 9).forEach(court::enrolHonest);
+        IntStream.range(5, 9).forEach(court::enrollHonest);
         long number = contestedCase();
         court.openCase(number).awaited().subList(0, 3).forEach(court.programs::remove);
         court.pass(RESPONSE);
@@ -115,7 +115,7 @@ class MissingVotesTest {
         court.pass(Duration.ZERO);
         vote(roll.subList(0, 2), Vote.REJECT);
 
-        IntStream.range(5, 8).forEach(court::enrolHonest);
+        IntStream.range(5, 8).forEach(court::enrollHonest);
         court.pass(Duration.ZERO);
         vote(roll.subList(5, 8), Vote.UPHOLD);
         numbers.forEach(number -> assertEquals(Outcome.UPHELD, court.outcome(number)));
@@ -136,7 +136,7 @@ class MissingVotesTest {
         roll.subList(1, 5).forEach(key -> court.authority.call(new Dismiss(key)));
         long number = buyer.dispute(buyer.buy(seller, POOR));
         seller.client.call(new Contest(number));
-        IntStream.range(5, 9).forEach(court::enrolHonest);
+        IntStream.range(5, 9).forEach(court::enrollHonest);
         vote(roll.subList(0, 1), Vote.REJECT);
         court.run();
         assertEquals(Outcome.UPHELD, court.outcome(number));
@@ -173,7 +173,7 @@ class MissingVotesTest {
         step(roll.subList(0, 2), Vote.REJECT);
         vote(roll.subList(0, 4), Vote.UPHOLD);
         court.pass(Duration.ofDays(10));
-        court.enrolHonest(5);
+        court.enrollHonest(5);
         court.pass(Duration.ZERO);
         court.run();
         assertEquals(Outcome.UPHELD, court.outcome(number));
@@ -189,7 +189,7 @@ class MissingVotesTest {
     }
 
     @Test
-    void judgementThatMissesItsPhaseIsNotRepeated() {
+    void judgmentThatMissesItsPhaseIsNotRepeated() {
         long number = contestedCase();
         step(roll.subList(0, 1), Vote.REJECT);
         step(roll.subList(1, 3), Vote.UPHOLD);
@@ -207,7 +207,7 @@ class MissingVotesTest {
     }
 
     @Test
-    void busyArbiterRevealsBeforeEachJudgementAndReturnsToTheOldestCase() {
+    void busyArbiterRevealsBeforeEachJudgmentAndReturnsToTheOldestCase() {
         roll.subList(1, 5).forEach(key -> court.authority.call(new Dismiss(key)));
         List<Long> numbers = Stream.generate(() -> buyer.client.call(new Dispute(buyer.buy(seller, POOR))))
                 .limit(4)
@@ -234,7 +234,7 @@ class MissingVotesTest {
     }
 
     @Test
-    void marketPaysASplitThatBothPartiesWant() {
+    void marketPaysASplitThatBothLitigantsWant() {
         long number = contestedCase();
         seller.client.call(new OfferSplit(number, 30, 0));
         assertRefused(CourtStatus.OFFER_NOT_VALID, seller.client, new AcceptSplit(number, 30, 0));
@@ -278,7 +278,7 @@ class MissingVotesTest {
     @Test
     @Tag("full")
     void largestRollDecidesAWaitingCase() {
-        IntStream.range(5, CourtLimits.ARBITERS).forEach(court::enrolHonest);
+        IntStream.range(5, CourtLimits.ARBITERS).forEach(court::enrollHonest);
         long number = contestedCase();
         court.pass(RESPONSE);
         court.run();

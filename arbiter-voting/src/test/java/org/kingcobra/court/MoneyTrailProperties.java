@@ -12,7 +12,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.court.CourtCommands.Contest;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Money;
@@ -31,9 +31,9 @@ class MoneyTrailProperties {
     void verdictMovesOnlyTowardsAcquittalAsHopsLeaveTheLedger(
             @ForAll @Size(min = 1, max = 5) List<@IntRange(min = -9, max = 60) Integer> amounts) {
         CourtFixture court = new CourtFixture(List.of(OF_STOLEN_MONEY), Deposits.MOUNT);
-        List<Party> sources = List.of(court.party("thief", 1_000), court.party("employer", 1_000));
-        Party claimant = court.party("claimant", 100);
-        Party accused = court.party("accused", 0);
+        List<Trader> sources = List.of(court.trader("thief", 1_000), court.trader("employer", 1_000));
+        Trader claimant = court.trader("claimant", 100);
+        Trader accused = court.trader("accused", 0);
         sources.get(0).client.call(new Money.Pay(accused.key, 50));
         for (int amount : amounts) {
             court.pass(Duration.ofDays(1));
@@ -65,7 +65,7 @@ class MoneyTrailProperties {
         assertFalse(before.isForClaimant());
     }
 
-    private static Verdict judge(CourtFixture court, Party claimant, Party accused, EscrowId escrow) {
+    private static Verdict judge(CourtFixture court, Trader claimant, Trader accused, EscrowId escrow) {
         long number = claimant.client.call(new Deposits.ClaimEscrow(accused.key, escrow));
         accused.client.call(new Contest(number));
         court.run();

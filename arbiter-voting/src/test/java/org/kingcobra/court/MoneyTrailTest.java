@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.Deposits.ClaimEscrow;
 import org.kingcobra.court.Deposits.ClaimPayment;
 import org.kingcobra.court.Deposits.Lock;
@@ -46,9 +46,9 @@ class MoneyTrailTest {
                 return Panel.Vote.REJECT;
             }),
             Deposits.MOUNT);
-    private final Party employer = court.party("employer", 1_000);
-    private final Party payer = court.party("payer", 0);
-    private final Party payee = court.seller("payee", 100);
+    private final Trader employer = court.trader("employer", 1_000);
+    private final Trader payer = court.trader("payer", 0);
+    private final Trader payee = court.seller("payee", 100);
     private final Payment wage = employer.client.call(new Money.Pay(payer.key, 100, "wage"));
 
     private Optional<MoneyTrail> money(long number) {
@@ -70,7 +70,7 @@ class MoneyTrailTest {
 
     @Test
     void judgeSeesThePriceAndItsOriginButNoOtherPaymentOfTheBuyer() {
-        Payment rent = payer.client.call(new Money.Pay(court.party("landlord", 0).key, 30));
+        Payment rent = payer.client.call(new Money.Pay(court.trader("landlord", 0).key, 30));
         RequestId request = order();
         payee.reply(request, POOR);
         payee.client.call(new Contest(payer.dispute(request)));
@@ -93,7 +93,7 @@ class MoneyTrailTest {
     @Test
     void denialShowsTheRefundedPriceAlthoughTheBuyerHasSpentItAgain() {
         RequestId ignored = order();
-        court.party("other", 100).buy(payee, GOOD);
+        court.trader("other", 100).buy(payee, GOOD);
         court.pass(FRAME);
         payer.client.call(new Money.Pay(employer.key, 95));
 
@@ -123,7 +123,7 @@ class MoneyTrailTest {
     @Test
     void moneyOfAThirdClientLooksLikeMoneyThatNeverExisted() {
         EscrowId foreign = payer.client.call(new Lock(employer.key, 10));
-        for (Party accused : List.of(payer, employer)) {
+        for (Trader accused : List.of(payer, employer)) {
             assertEquals(MISSING, money(payee.client.call(new ClaimEscrow(accused.key, foreign))));
             assertEquals(MISSING, money(payee.client.call(new ClaimPayment(accused.key, wage.number()))));
         }

@@ -70,7 +70,7 @@ final class PartyMarket {
     static Done declareAccuse(Definition service) {
         service.command(
                 Accuse.class,
-                (accuse, call) -> Offence.named("littering")
+                (accuse, call) -> Offense.named("littering")
                         .ask(call, accuse.accused, "Is this litter?", ByteString.copyFromUtf8(accuse.evidence)));
         return Done.DONE;
     }
@@ -78,13 +78,13 @@ final class PartyMarket {
     static Done declareConvict(Definition service) {
         service.action(
                 Convict.class,
-                (convict, call) -> Offence.named("theft")
+                (convict, call) -> Offense.named("theft")
                         .prove(
                                 call,
                                 convict.offender,
                                 "secret",
                                 ByteString.copyFromUtf8("secret"),
-                                new Offence.Damage(convict.victim, 1)));
+                                new Offense.Damage(convict.victim, 1)));
         return Done.DONE;
     }
 

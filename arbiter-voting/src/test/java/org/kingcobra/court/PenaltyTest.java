@@ -22,7 +22,7 @@ import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Suspend;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.market.MarketCommands;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.DefineType;
@@ -40,21 +40,21 @@ class PenaltyTest {
     private static final TypeId OWN = new TypeId(2);
 
     private final CourtFixture court = withRoll(5, 0);
-    private final Party seller = court.seller("seller", 1_000);
-    private final Party rival = court.member("rival", 100);
+    private final Trader seller = court.seller("seller", 1_000);
+    private final Trader rival = court.member("rival", 100);
 
     @AfterEach
     void theBooksAreRight() {
         court.assertSound();
     }
 
-    private RequestId buy(Party buyer, TypeId type, String order) {
+    private RequestId buy(Trader buyer, TypeId type, String order) {
         RequestId request = buyer.client.call(new Buy(type, PRICE, order)).request();
         seller.client.call(new Deliver(request, "poor"));
         return request;
     }
 
-    private void lose(Party buyer, String order) {
+    private void lose(Trader buyer, String order) {
         seller.client.call(new Concede(buyer.dispute(buy(buyer, GOODS, order))));
         court.run();
     }
@@ -66,7 +66,7 @@ class PenaltyTest {
     @Test
     void oneDefectMovesTheScoreOnceAndCostsEachWarranty() {
         for (int key = 0; key < 8; key++) {
-            Party sybil = court.member("sybil " + key, 100);
+            Trader sybil = court.member("sybil " + key, 100);
             lose(sybil, "hello!");
             assertEquals(100, sybil.balance());
         }
@@ -82,7 +82,7 @@ class PenaltyTest {
     void oneMemberWithManyDefectsCountsOnceAndNonMembersNever() {
         for (int day = 0; day < 8; day++) {
             lose(rival, "defect " + day);
-            lose(court.party("stranger " + day, 100), "flaw " + day);
+            lose(court.trader("stranger " + day, 100), "flaw " + day);
             court.pass(Duration.ofDays(1));
         }
         assertEquals(List.of(1_000L - 16 * 20, 58), List.of(seller.balance(), seller.points(Matter.POOR_GOODS)));
@@ -98,7 +98,7 @@ class PenaltyTest {
         offer(OWN, PRICE);
         var unusedAndOpen = buy(court.member("staller", 100), OWN, "wait");
         lose(rival, "first");
-        Party puppet = court.member("puppet", 100);
+        Trader puppet = court.member("puppet", 100);
         offer(GOODS, 0);
         puppet.client.call(new AcceptGoods(buy(puppet, GOODS, "free")));
         assertEquals(58, seller.points(Matter.POOR_GOODS));
@@ -133,7 +133,7 @@ class PenaltyTest {
     @Test
     void oneOrderWithChangingGoodsMovesTheScoreOnce() {
         for (int key = 0; key < 2; key++) {
-            Party sybil = court.member("sybil " + key, 100);
+            Trader sybil = court.member("sybil " + key, 100);
             RequestId request =
                     sybil.client.call(new Buy(GOODS, PRICE, "usual")).request();
             seller.client.call(new Deliver(request, "poor " + key));
@@ -160,8 +160,8 @@ class PenaltyTest {
     @Test
     void aSellerAnswersForATypeThatNoJudgeKnows() {
         CourtFixture ignorant = new CourtFixture(Collections.nCopies(5, matter -> Panel.Vote.ABSTAIN));
-        Party cheat = ignorant.seller("cheat", 100);
-        Party buyer = ignorant.member("buyer", 100);
+        Trader cheat = ignorant.seller("cheat", 100);
+        Trader buyer = ignorant.member("buyer", 100);
         long number = buyer.dispute(buyer.buy(cheat, POOR));
         ignorant.run();
         assertEquals(
@@ -174,9 +174,9 @@ class PenaltyTest {
     @Test
     void serveStopsAtTheLossThatTheSellerSets() {
         seller.stop();
-        Map<RequestId, Party> orders = new TreeMap<>();
+        Map<RequestId, Trader> orders = new TreeMap<>();
         for (int key = 0; key < 5; key++) {
-            Party sybil = court.party("sybil " + key, 100);
+            Trader sybil = court.trader("sybil " + key, 100);
             orders.put(sybil.order(seller), sybil);
         }
         Client.Subscription selling = new TypedMarket(seller.client, never -> {})

@@ -24,7 +24,7 @@ import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.DefineType;
@@ -80,10 +80,10 @@ class RefusalsTest {
     void noOtherServiceReleasesTheEscrowOfARequest() {
         TypeId undisputed = new TypeId(2);
         court.authority.call(new DefineType(undisputed, "advice", Optional.empty(), TypeTerms.NONE));
-        Party seller = court.seller("seller", 0);
+        Trader seller = court.seller("seller", 0);
         seller.client.call(new RegisterOffer(
                 undisputed, "advice", PRICE, CourtFixture.micros(CourtFixture.FRAME), Optional.empty()));
-        RequestId request = court.party("buyer", 0)
+        RequestId request = court.trader("buyer", 0)
                 .order(undisputed, Optional.of(seller.key), PRICE)
                 .id();
         assertRefused(LedgerStatus.HELD_BY_A_SERVICE, court.authority, new Seize(request));

@@ -20,12 +20,12 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.CourtCommands.SealVote;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.court.client.Litigant;
@@ -44,8 +44,8 @@ class ReplacedKeyTest {
     @Test
     void tradeAndDisputeContinueUnderNewKeys() {
         CourtFixture court = CourtFixture.withRoll(7, 0);
-        Party seller = court.seller("seller", 100);
-        Party buyer = court.party("buyer", 100);
+        Trader seller = court.seller("seller", 100);
+        Trader buyer = court.trader("buyer", 100);
         Client newSeller = replace(court.harness, seller.client, NEW_KEY);
         court.programs.put(seller.key, new Litigant(newSeller, NEW_KEY)::step);
         RequestId request = buyer.order(seller);
@@ -71,8 +71,8 @@ class ReplacedKeyTest {
     @ValueSource(booleans = {false, true})
     void sealedVoteOutlastsItsKey(boolean isLost) {
         CourtFixture court = CourtFixture.withRoll(2, 0);
-        Party seller = court.seller("seller", 100);
-        Party buyer = court.party("buyer", 100);
+        Trader seller = court.seller("seller", 100);
+        Trader buyer = court.trader("buyer", 100);
         long number = buyer.dispute(buyer.buy(seller, POOR));
         seller.client.call(new Contest(number));
         Identity old = CourtFixture.identity("arbiter 0");
@@ -94,7 +94,7 @@ class ReplacedKeyTest {
     void secondKeyGivesNoSecondSeatAndEscapesNoSentence() {
         PartyMarket market = new PartyMarket();
         Client arbiter = replace(market.harness, market.client("judge 0"), NEW_KEY);
-        market.client("judge").call(new Enrol(NEW_KEY.id()));
+        market.client("judge").call(new Enroll(NEW_KEY.id()));
         assertEquals(
                 PartyMarket.ARBITERS.size(), new CourtReader(arbiter).members().size());
         assertRefused(CourtStatus.CITES_ITSELF, arbiter, new Cite(NEW_KEY.id(), 10));

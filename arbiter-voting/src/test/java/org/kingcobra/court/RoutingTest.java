@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Standing;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketClient;
@@ -43,18 +43,18 @@ class RoutingTest {
     private static final Buy ORDER = new Buy(GOODS, 50, "order");
 
     private final CourtFixture court = withRoll(5, 0);
-    private final Party cheap = seller("cheap", 3, FRAME);
-    private final Party dear = seller("dear", 30, FRAME);
-    private final Party buyer = court.party("buyer", 100);
-    private final Party other = court.party("other", 100);
+    private final Trader cheap = seller("cheap", 3, FRAME);
+    private final Trader dear = seller("dear", 30, FRAME);
+    private final Trader buyer = court.trader("buyer", 100);
+    private final Trader other = court.trader("other", 100);
 
     @AfterEach
     void theBooksAreRight() {
         court.assertSound();
     }
 
-    private Party seller(String name, long price, Duration frame) {
-        Party seller = court.seller(name, 100);
+    private Trader seller(String name, long price, Duration frame) {
+        Trader seller = court.seller(name, 100);
         seller.client.call(new RegisterOffer(GOODS, "goods", price, micros(frame), Optional.empty()));
         return seller;
     }
@@ -63,7 +63,7 @@ class RoutingTest {
         return court.authority.call(new LookUpTrade(request));
     }
 
-    private RequestId declined(Party customer, Buy order) {
+    private RequestId declined(Trader customer, Buy order) {
         RequestId request = customer.client.call(order).request();
         cheap.client.call(new DeclineRequest(request, "no"));
         return request;
@@ -96,7 +96,7 @@ class RoutingTest {
 
     @Test
     void aSilentSellerIsPassedOverOnlyForTheBuyerWhoChoseTheOrder() {
-        Party third = seller("third", 5, FRAME);
+        Trader third = seller("third", 5, FRAME);
         RequestId request = buyer.client.call(ORDER).request();
         court.pass(FRAME);
         assertEquals(
@@ -120,7 +120,7 @@ class RoutingTest {
 
     @Test
     void anOrderStaysWithinItsSellerItsLimitAndItsBuyersMoney() {
-        Party poor = court.party("poor", 0);
+        Trader poor = court.trader("poor", 0);
         court.authority.call(new LedgerCommands.Mint(10, 1, poor.key));
         for (RequestId request : List.of(
                 declined(buyer, new Buy(GOODS, 50, "order", Optional.of(cheap.key), Optional.empty())),
@@ -134,7 +134,7 @@ class RoutingTest {
     @Test
     void sellersThatAreSuspendedOrTakeDaysArePassedOver() {
         for (int trade = 0; trade < 6; trade++) {
-            Party victim = court.member("victim " + trade, 100);
+            Trader victim = court.member("victim " + trade, 100);
             RequestId request =
                     victim.client.call(new Buy(GOODS, 50, "order " + trade)).request();
             cheap.client.call(new Deliver(request, "poor"));
@@ -142,7 +142,7 @@ class RoutingTest {
         }
         court.authority.call(new CourtCommands.Suspend(cheap.key));
         assertEquals(Standing.SUSPENDED, cheap.record().standing());
-        Party slow = seller("slow", 0, Duration.ofDays(7));
+        Trader slow = seller("slow", 0, Duration.ofDays(7));
         assertEquals(dear.key, buyer.client.call(ORDER).seller());
         var supply = buyer.client.call(new ListTypes(Optional.empty())).get(0);
         assertEquals(Set.of(cheap.key, dear.key, slow.key), Set.copyOf(supply.providers()));
@@ -151,7 +151,7 @@ class RoutingTest {
     @Test
     void buyAcceptsItsGoodsAndSoNeverFillsABond() {
         var twice = RequestSchema.of(2, "twice", Long.class, Long.class).withDisputeWindow(WINDOW);
-        for (Party seller : List.of(cheap, dear)) {
+        for (Trader seller : List.of(cheap, dear)) {
             TypedMarket shop = new TypedMarket(seller.client, never -> {});
             shop.define(twice).join().orThrow();
             shop.serve(twice, PRICE, FRAME, x -> 2 * x).join().orThrow();
@@ -165,7 +165,7 @@ class RoutingTest {
 
     @Test
     void decliningOneBuyerIsNotedOnlyIfOthersAreServed() {
-        Party picky = court.seller("picky", 100);
+        Trader picky = court.seller("picky", 100);
         IntStream.range(0, 12).forEach(order -> picky.client.call(new DeclineRequest(buyer.order(picky), "no")));
         assertEquals(List.of(), picky.record().notes());
         other.buy(picky, GOOD);

@@ -34,7 +34,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Dismiss;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Leave;
 import org.kingcobra.court.CourtCommands.Lift;
@@ -42,7 +42,7 @@ import org.kingcobra.court.CourtCommands.Lifted;
 import org.kingcobra.court.CourtCommands.ListLifts;
 import org.kingcobra.court.CourtCommands.LookUpTree;
 import org.kingcobra.court.CourtCommands.SealVote;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -76,7 +76,7 @@ import org.kingcobra.market.MarketCommands.ReplyToRequest;
 import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.RequestId;
 
-/** Bonds, proofs, and the sentences that every service honours. */
+/** Bonds, proofs, and the sentences that every service honors. */
 class SentenceTest {
     private static final Duration MONTH = Duration.ofDays(30);
 
@@ -90,25 +90,25 @@ class SentenceTest {
         Park(Definition service) {
             service.action(
                     Charge.class,
-                    (charge, call) -> Offence.named("vandalism")
+                    (charge, call) -> Offense.named("vandalism")
                             .prove(
                                     call,
                                     charge.key,
                                     "bench " + call.nextId(),
                                     ByteString.EMPTY,
-                                    new Offence.Damage(call.client(), charge.damage)));
+                                    new Offense.Damage(call.client(), charge.damage)));
             service.action(
                     Watch.class,
                     (watch, call) -> IntStream.range(0, 6)
-                            .forEach(seen -> Offence.named("littering")
+                            .forEach(seen -> Offense.named("littering")
                                     .withSuspension(watch.suspension)
                                     .observe(call, watch.key, /* isBad= */ true)));
         }
     }
 
     private final CourtFixture court = withRoll(5, 0, StockExchange.mount(key("authority")), Services.mount(Park::new));
-    private final Party eve = court.seller("eve", 0);
-    private final Party victim = court.party("victim", 100);
+    private final Trader eve = court.seller("eve", 0);
+    private final Trader victim = court.trader("victim", 100);
 
     @AfterEach
     void theBooksAreRight() {
@@ -116,7 +116,7 @@ class SentenceTest {
     }
 
     /** Signs a slip for a new coin, and then gives the coin to an accomplice. */
-    private PaymentSlip promiseAndSpend(Party payer, long value, Party receiver) {
+    private PaymentSlip promiseAndSpend(Trader payer, long value, Trader receiver) {
         CoinId coin = court.authority.call(new Mint(value, 1, payer.key)).first();
         PaymentSlip slip = PaymentSlip.sign(
                 ServiceHarness.groupId(), payer.identity, new Spend(coin, 0, receiver.key), Long.MAX_VALUE);
@@ -124,7 +124,7 @@ class SentenceTest {
         return slip;
     }
 
-    private void redeem(Party receiver, PaymentSlip slip) {
+    private void redeem(Trader receiver, PaymentSlip slip) {
         assertFalse(new MacClient(receiver.client).redeem(slip).join().orThrow().isPaid());
         court.pass(Duration.ZERO);
     }
@@ -148,7 +148,7 @@ class SentenceTest {
                                 spent -> spent.reasonAgainst(ServiceHarness.groupId(), spent.accused()),
                                 reason -> reason));
 
-        Party second = court.party("second victim", 0);
+        Trader second = court.trader("second victim", 0);
         redeem(second, promiseAndSpend(eve, 20, second));
         assertEquals(0, second.balance());
         assertEquals(0, court.ledger().supply().retired());
@@ -161,7 +161,7 @@ class SentenceTest {
 
     @Test
     void thiefThatStagesADoubleSpendGetsNothingAndALiftRestoresTheWholeBond() {
-        Party thief = court.party("thief", 0);
+        Trader thief = court.trader("thief", 0);
         redeem(thief, promiseAndSpend(eve, 50, thief));
         assertEquals(Standing.SUSPENDED, eve.record().standing());
 
@@ -174,7 +174,7 @@ class SentenceTest {
 
     @Test
     void bondPaysTheVictimsOfAServicesProofAndTheRestIsBurnt() {
-        Party second = court.party("second victim", 0);
+        Trader second = court.trader("second victim", 0);
         victim.client.call(new Charge(eve.key, 20));
         second.client.call(new Charge(eve.key, 20));
         court.pass(Duration.ZERO);
@@ -207,7 +207,7 @@ class SentenceTest {
 
     @Test
     void offenderWhoIsItsOwnVictimLosesHalfOfTheBond() {
-        Party puppet = court.party("puppet", 0);
+        Trader puppet = court.trader("puppet", 0);
         for (long damage : List.of(20L, 100L, 100L)) {
             puppet.client.call(new Charge(eve.key, damage));
         }
@@ -272,9 +272,9 @@ class SentenceTest {
 
     @Test
     void suspendedMemberNeitherSellsNorJudgesNorCitesButStillPays() {
-        court.authority.call(new Enrol(eve.key));
+        court.authority.call(new Enroll(eve.key));
         IntStream.range(1, 5).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
-        Party seller = court.seller("seller", 100);
+        Trader seller = court.seller("seller", 100);
         eve.stop();
         long sitting = victim.dispute(victim.buy(seller, POOR));
         court.run();
@@ -327,7 +327,7 @@ class SentenceTest {
     @Test
     void liftRestoresOnlyWhatNoVictimHasGot() {
         victim.client.call(new Charge(eve.key, 20));
-        court.authority.call(new Lift(eve.key, "a first offence"));
+        court.authority.call(new Lift(eve.key, "a first offense"));
         assertEquals(
                 List.of(Standing.UNBONDED, 80L),
                 List.of(eve.record().standing(), eve.record().bond()));
@@ -339,7 +339,7 @@ class SentenceTest {
 
     @Test
     void keyWithoutABondIsNamedAndSuspendedForThirtyDays() {
-        Party outsider = court.party("stranger", 100);
+        Trader outsider = court.trader("stranger", 100);
         redeem(victim, promiseAndSpend(outsider, 20, victim));
         assertEquals(
                 List.of(Standing.SUSPENDED, 100L), List.of(outsider.record().standing(), victim.balance()));

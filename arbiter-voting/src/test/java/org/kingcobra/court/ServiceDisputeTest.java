@@ -38,12 +38,12 @@ import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.DecideCase;
 import org.kingcobra.court.CourtCommands.Dismiss;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.ListWaitingCases;
 import org.kingcobra.court.CourtCommands.OfferSplit;
 import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtCommands.WaitingCases;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.court.client.Judge;
@@ -52,11 +52,11 @@ import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 
-/** A user's service holds a price in escrow, and lets the court decide who gets it. Neither party is a member. */
+/** A user's service holds a price in escrow, and lets the court decide who gets it. Neither litigant is a member. */
 class ServiceDisputeTest {
     private static final long PRICE = 40;
     private static final Duration WEEKS = Duration.ofDays(14);
-    private static final String OFFENCE = "spoiled goods";
+    private static final String OFFENSE = "spoiled goods";
 
     record Complain(String shipment, ClientId carrier, String question, String evidence, boolean isSlow)
             implements Command<Long> {}
@@ -86,7 +86,7 @@ class ServiceDisputeTest {
                 split.pay(call, prices.remove(shipment).orElseThrow());
                 call.publish(new Settled(shipment, Outcome.SPLIT, call.client()));
             };
-            Disputes<String> quick = Disputes.declare(service, OFFENCE, String.class, settle);
+            Disputes<String> quick = Disputes.declare(service, OFFENSE, String.class, settle);
             Disputes<String> slow = Disputes.declare(service, "lost goods", String.class, WEEKS, settle, divide);
             service.event(Settled.class);
             service.command(
@@ -102,11 +102,11 @@ class ServiceDisputeTest {
         }
     }
 
-    /** Uses the same offence and keys. If it got the verdict of another service, that verdict would never be delivered. */
+    /** Uses the same offense and keys. If it got the verdict of another service, that verdict would never be delivered. */
     private static final class Bystander {
         Bystander(Definition service) {
             Disputes.declare(
-                    service, OFFENCE, String.class, (shipment, verdict, call) -> call.require(false, Refusal.FROZEN));
+                    service, OFFENSE, String.class, (shipment, verdict, call) -> call.require(false, Refusal.FROZEN));
         }
     }
 
@@ -114,8 +114,8 @@ class ServiceDisputeTest {
     private final Mount shipping = Services.mount("shipping", Shipping::new);
     private final CourtFixture court =
             new CourtFixture(Collections.<Judge>nCopies(9, matter -> vote), shipping, Services.mount(Bystander::new));
-    private final Party shipper = court.party("shipper", 100);
-    private final Party carrier = court.party("carrier", 0);
+    private final Trader shipper = court.trader("shipper", 100);
+    private final Trader carrier = court.trader("carrier", 0);
     private final List<Settled> settled = new ArrayList<>();
 
     ServiceDisputeTest() {
@@ -265,12 +265,12 @@ class ServiceDisputeTest {
     }
 
     @Test
-    void noncesOfBothPartiesSeedTheDraw() {
+    void noncesOfBothLitigantsSeedTheDraw() {
         long number = complain(false);
         carrier.litigant.contest(number).join().orThrow();
         Set<Digest> seeds = new HashSet<>(Set.of(court.openCase(number).seed()));
-        for (Party party : List.of(shipper, carrier)) {
-            party.litigant.proceed(number).join().orThrow();
+        for (Trader trader : List.of(shipper, carrier)) {
+            trader.litigant.proceed(number).join().orThrow();
             assertTrue(seeds.add(court.openCase(number).seed()));
         }
         court.run();
@@ -416,13 +416,13 @@ class ServiceDisputeTest {
     }
 
     @Test
-    void disputeWaitsIfOnlyItsPartiesAreArbiters() {
+    void disputeWaitsIfOnlyItsLitigantsAreArbiters() {
         dismissAll();
-        court.authority.call(new Enrol(carrier.key));
+        court.authority.call(new Enroll(carrier.key));
         long number = complain(false);
         court.pass(WEEKS);
         assertEquals(List.of(), court.openCase(number).awaited());
-        court.enrolHonest(0);
+        court.enrollHonest(0);
         court.pass(Duration.ZERO);
         assertSettledOnce(Outcome.UPHELD, 95, 0);
     }

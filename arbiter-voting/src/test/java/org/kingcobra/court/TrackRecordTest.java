@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Standing;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.MemberRecord.TrackRecord;
 import org.kingcobra.market.RequestId;
 
@@ -45,8 +45,8 @@ import org.kingcobra.market.RequestId;
 class TrackRecordTest {
     private final CourtFixture court =
             new CourtFixture(List.of(matter -> Panel.Vote.ABSTAIN, CORRUPT, HONEST, HONEST, HONEST));
-    private final Party seller = court.seller("seller", 100);
-    private final Party rival = court.member("rival", 200);
+    private final Trader seller = court.seller("seller", 100);
+    private final Trader rival = court.member("rival", 200);
 
     private TrackRecord track(String name) {
         return court.authority.call(new CourtCommands.LookUpMember(key(name))).track();

@@ -289,15 +289,15 @@ class TradeProperties {
         }
 
         private void onCase(Kind kind, CourtCase open, Random random) {
-            Client party = mostly(
+            Client litigant = mostly(
                     open.awaited().stream().findFirst().orElse(open.matter().claimant()), random);
             switch (kind) {
-                case CONCEDE -> send(party, new Concede(open.number()));
-                case CONTEST -> send(party, new Contest(open.number(), Digest.ZERO, random.nextBoolean()));
-                case REVEAL -> send(party, new RevealNonce(open.number(), Digest.ZERO));
+                case CONCEDE -> send(litigant, new Concede(open.number()));
+                case CONTEST -> send(litigant, new Contest(open.number(), Digest.ZERO, random.nextBoolean()));
+                case REVEAL -> send(litigant, new RevealNonce(open.number(), Digest.ZERO));
                 case APPEAL ->
-                    send(party, new Appeal(open.number()))
-                            .filter(done -> party.id().equals(open.matter().claimant()))
+                    send(litigant, new Appeal(open.number()))
+                            .filter(done -> litigant.id().equals(open.matter().claimant()))
                             .ifPresent(done -> model.paidFee(
                                     open.request().orElseThrow(), open.number(), PartyMarket.ARBITERS.size()));
                 default -> {

@@ -18,7 +18,7 @@ import org.kingcobra.market.LegacyImport.LegacyMessage.LegacyId;
 
 class LegacyImportTest {
     private static final String QUEUE_FILE = "shared/data/queue/REQUEST_REPLY.queue.17April2017";
-    private static final LegacyId INITIALISATION = new LegacyId("1000000", "1408964032:335925644");
+    private static final LegacyId INITIALIZATION = new LegacyId("1000000", "1408964032:335925644");
 
     // Imports queue files in the format of the design notes' first implementation.
     @Test
@@ -30,7 +30,7 @@ class LegacyImportTest {
         assertEquals(3, read.applied().size());
         assertEquals(32, read.duplicates().size());
         assertTrue(read.duplicates().stream()
-                .allMatch(again -> again.name().id().equals(INITIALISATION) && again.sameContent()));
+                .allMatch(again -> again.name().id().equals(INITIALIZATION) && again.sameContent()));
         assertEquals(0, read.replies());
         assertEquals(35, read.garbageTails());
         assertEquals(List.of(), read.malformed());
@@ -41,7 +41,7 @@ class LegacyImportTest {
                 List.of("1005a5a#1492426582:21197638", "1005a5a#1492426637:157471044"),
                 read.applied().stream()
                         .map(message -> message.id().toString())
-                        .filter(id -> !id.equals(INITIALISATION.toString()))
+                        .filter(id -> !id.equals(INITIALIZATION.toString()))
                         .toList());
     }
 
@@ -105,7 +105,7 @@ class LegacyImportTest {
         assertEquals(
                 Optional.of(new LegacyMessage(
                         MessageHeader.Kind.REPLY,
-                        INITIALISATION,
+                        INITIALIZATION,
                         "from kingcobra_servicerequest_kernelspace() to client")),
                 LegacyMessage.parse(
                         "REPLY#1000000#1408964032:335925644 :--- from kingcobra_servicerequest_kernelspace() to client"));

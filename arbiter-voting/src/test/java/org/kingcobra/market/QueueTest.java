@@ -70,7 +70,7 @@ class QueueTest {
     }
 
     @Test
-    void anEmptyQueueGivesNothingAndNeitherDoesItsNeighbour() {
+    void anEmptyQueueGivesNothingAndNeitherDoesItsNeighbor() {
         done(bella.submit(new CreateQueue("a", 1)));
         done(bella.submit(new CreateQueue("b", 1)));
         done(bella.submit(new Enqueue("b", bytes("of b"))));
@@ -78,7 +78,7 @@ class QueueTest {
     }
 
     @Test
-    void aLeaseThatExpiredButWasNotYetSweptTakesNoAcknowledgement() {
+    void aLeaseThatExpiredButWasNotYetSweptTakesNoAcknowledgment() {
         int each = MarketLimits.CLAIMS_PER_CLIENT;
         int queues = 16; // Their leases end together, and need more work than one clock reading may do.
         for (int i = 0; i < queues; i++) {

@@ -25,7 +25,7 @@ import org.kingcobra.market.MarketCommands.MakeSuggestion;
 class RecoveredMarketTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
 
-    /** Otherwise a decision or an acknowledgement that was meant for a lost entry would hit a new one. */
+    /** Otherwise a decision or an acknowledgment that was meant for a lost entry would hit a new one. */
     @Test
     void theNumbersOfLostSuggestionsAndItemsAreNotGivenOutAgain(@TempDir Path folder) throws Exception {
         Mount[] mounts = {

@@ -22,7 +22,7 @@ class RefusedSignerTest {
     }
 
     @Test
-    void aRefusedPartyCannotTradeThroughAnotherSender() {
+    void aRefusedClientCannotTradeThroughAnotherSender() {
         long deadline = MarketBench.START + MarketBench.HOUR;
         MacTransaction buying = wallet(BELLA)
                 .transaction()
@@ -34,10 +34,10 @@ class RefusedSignerTest {
                 .pay(wallet(SALLY).in("haircut").coins().join().orThrow().get(0), BELLA.id());
         JointTransaction terms = buying.propose("", deadline).and(selling.propose("", deadline));
         JointTransaction sale = buying.sign(selling.sign(terms, SALLY), BELLA);
-        for (Identity party : List.of(BELLA, SALLY, SIMON)) {
-            bench.suspend(party);
+        for (Identity trader : List.of(BELLA, SALLY, SIMON)) {
+            bench.suspend(trader);
             bench.refused(MarketStatus.SERVICE_REFUSED, () -> wallet(SIMON).commit(sale));
-            bench.readmit(party);
+            bench.readmit(trader);
         }
         MarketBench.done(wallet(SIMON).commit(sale));
         assertEquals(MarketBench.COIN_VALUE, bench.balance(SALLY));

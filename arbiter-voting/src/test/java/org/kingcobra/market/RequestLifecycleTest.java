@@ -124,7 +124,7 @@ class RequestLifecycleTest {
     }
 
     @Test
-    void partiesCannotEndTheEscrowOfARequestBehindTheMarketsBack() {
+    void buyerAndSellerCannotEndTheEscrowOfARequestBehindTheMarketsBack() {
         ServiceRequest open = bench.published(1);
         var before = bench.roots();
         Reply early = bench.harness.execute(

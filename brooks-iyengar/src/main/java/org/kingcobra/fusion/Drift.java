@@ -107,7 +107,7 @@ public record Drift(long offsetMicros, int rounds, int score) {
             // The present reading must confirm the estimate, which lags behind a repair.
             boolean standsOut = (offsets[i] - center > above && 2 * (now[i] - center) > above)
                     || (center - offsets[i] > below && 2 * (center - now[i]) > below);
-            // Coarse sensors round to neighbouring steps for hours, however close their true values are.
+            // Coarse sensors round to neighboring steps for hours, however close their true values are.
             standsOut &= Math.abs(sums[i] - medianSum) > resolution;
             Drift before = states.get(i);
             int score = Math.max(0, Math.min(2 * LASTING_ROUNDS, before.score + (standsOut ? 1 : -1)));

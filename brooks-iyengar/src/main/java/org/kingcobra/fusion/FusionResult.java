@@ -175,7 +175,7 @@ public sealed interface FusionResult {
     }
 
     /**
-     * An elementary region: a piece between neighbouring endpoints whose inside is covered by {@code weight} readings, or
+     * An elementary region: a piece between neighboring endpoints whose inside is covered by {@code weight} readings, or
      * an isolated qualifying point ({@code lo == hi}).
      *
      * @param lo the lower end, inclusive

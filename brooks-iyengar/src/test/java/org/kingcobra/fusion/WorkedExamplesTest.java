@@ -146,7 +146,7 @@ class WorkedExamplesTest {
     }
 
     @Test
-    void elementaryRegionsAreNotMergedWithEqualNeighbours() {
+    void elementaryRegionsAreNotMergedWithEqualNeighbors() {
         FusionResult.Fused result = fused("[3,4] [1,8] [4,7]", 1);
         assertEquals(List.of(region("[3,4]", 2), region("[4,7]", 2)), result.regions());
         assertEquals(Rational.of(9, 2), exact("[3,4] [1,8] [4,7]", 1, BI_MIDPOINT));

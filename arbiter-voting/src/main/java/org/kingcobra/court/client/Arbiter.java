@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * The program of an arbiter: it asks a {@link Judge}, seals the vote, and reveals it. It stores nothing, so it can restart
  * at any time. Its salts come from its key, and it finds its own vote again by its seal.
  *
- * <p>It reveals all due votes before each judgement, and then judges the oldest case. Overloaded arbiters therefore work
+ * <p>It reveals all due votes before each judgment, and then judges the oldest case. Overloaded arbiters therefore work
  * on the same cases, and finish them.
  *
  * <pre>{@code
@@ -58,7 +58,7 @@ public final class Arbiter {
     private final Judge judge;
     private final CaseTurnRunner turns;
 
-    /** By salt. A seal that comes too late for one phase may be needed in the next, without a second judgement. */
+    /** By salt. A seal that comes too late for one phase may be needed in the next, without a second judgment. */
     private final Cache<Digest, Vote> votes = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumSize(REMEMBERED_VOTES)
@@ -116,7 +116,7 @@ public final class Arbiter {
                         return;
                     } else if (cause instanceof RefusedException refusal) {
                         LOG.warn(
-                                "The court does not know {} as an arbiter ({}): ask the authority to enrol it",
+                                "The court does not know {} as an arbiter ({}): ask the authority to enroll it",
                                 client.id(),
                                 refusal.getMessage());
                     } else if (cause != null) {

@@ -76,7 +76,7 @@ public final class CourtReader {
     public static SortedMap<ClientId, SortedSet<ClientId>> obstructions(List<Verdict> convictions) {
         SortedMap<ClientId, SortedSet<ClientId>> sellersByBuyer = new TreeMap<>();
         for (Verdict verdict : convictions) {
-            if (verdict.ground() instanceof Verdict.Alarm && verdict.offence().equals(Matter.DENIAL)) {
+            if (verdict.ground() instanceof Verdict.Alarm && verdict.offense().equals(Matter.DENIAL)) {
                 verdict.victim()
                         .ifPresent(buyer -> sellersByBuyer
                                 .computeIfAbsent(buyer, unused -> new TreeSet<>())

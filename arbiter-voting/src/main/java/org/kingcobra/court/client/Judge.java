@@ -5,7 +5,7 @@ import org.kingcobra.court.Matter;
 import org.kingcobra.court.Panel.Vote;
 
 /**
- * An arbiter's judgement. It runs outside the replicas, so it may be slow, ask a person, or use anything else. An
+ * An arbiter's judgment. It runs outside the replicas, so it may be slow, ask a person, or use anything else. An
  * {@link Arbiter} calls it for one matter at a time. If it throws, the arbiter asks again while the case waits for it.
  * {@code RequestSchema.judge} makes one from a function of the order and the goods.
  *

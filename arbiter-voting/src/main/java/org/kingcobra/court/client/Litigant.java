@@ -35,7 +35,7 @@ import org.kingcobra.market.TypeId;
 /**
  * The program of a claimant or an accused in disputes. By default it contests each dispute, and appeals each case that it loses.
  * It stores nothing, so it can restart at any time. {@code TypedMarket.serve} runs one for its seller.
- * A party that decides each step by hand calls {@link #contest} and {@link #proceed}, and sends {@link Concede} or
+ * A litigant that decides each step by hand calls {@link #contest} and {@link #proceed}, and sends {@link Concede} or
  * {@link Appeal} itself. This program never offers or accepts a split.
  * If the key is replaced between a commitment and its nonce, that step times out, and all arbiters vote.
  *
@@ -54,7 +54,7 @@ public final class Litigant {
     private final Policy policy;
     private final CaseTurnRunner turns;
 
-    /** The choices of a party. Each gets the case at that step. */
+    /** The choices of a litigant. Each gets the case at that step. */
     public interface Policy {
         /** Never concedes, and always appeals. */
         Policy DEFAULT = new Policy() {};
@@ -83,7 +83,7 @@ public final class Litigant {
     /**
      * Creates a litigant with {@link Policy#DEFAULT}.
      *
-     * @param client the party's client
+     * @param client the litigant's client
      * @param identity the client's own identity, from which the nonces are derived
      * @throws IllegalArgumentException if the identity is not the client's
      */
@@ -94,7 +94,7 @@ public final class Litigant {
     /**
      * As {@link #Litigant(Client, Identity)}, with another policy.
      *
-     * @param client the party's client
+     * @param client the litigant's client
      * @param identity the client's own identity, from which the nonces are derived
      * @param policy decides whether to concede and to appeal
      * @throws IllegalArgumentException if the identity is not the client's
@@ -163,7 +163,7 @@ public final class Litigant {
     }
 
     /**
-     * Contests a dispute as its accused. With more than five arbiters, the parties then {@link #proceed} to a random panel.
+     * Contests a dispute as its accused. With more than five arbiters, the litigants then {@link #proceed} to a random panel.
      *
      * @param caseNumber the number of the case
      * @return the answer, or a refusal with a {@code CourtStatus}
@@ -173,14 +173,14 @@ public final class Litigant {
     }
 
     /**
-     * Sends this party's nonce for the random panel, when the case waits for it. The claimant's turn comes first. It refuses
+     * Sends this litigant's nonce for the random panel, when the case waits for it. The claimant's turn comes first. It refuses
      * with {@code WRONG_PHASE} or {@code NOT_YOUR_TURN} at other times.
      *
      * @param caseNumber the number of the case
      * @return the answer, or a refusal with a {@code CourtStatus}
      */
     public CompletableFuture<Answer<Done>> proceed(long caseNumber) {
-        // Replicas can read a refused command too, so a nonce that is sent too early would let the other party choose
+        // Replicas can read a refused command too, so a nonce that is sent too early would let the other litigant choose
         // the panel.
         return withCase(caseNumber, open -> {
             if (open.phase() != CourtCase.Phase.NONCE && open.phase() != CourtCase.Phase.ACCUSED_NONCE) {

@@ -39,7 +39,7 @@ import org.kingcobra.court.client.Judge;
  * claimant and the accused: at random they contest, appeal, stay silent, concede, withdraw or agree on a split. The
  * authority decides some cases. A test therefore reaches every way in which a service's dispute can end.
  *
- * <p>Time alone ends no case. So at the end of a run, one party gives in wherever a case is still open.
+ * <p>Time alone ends no case. So at the end of a run, one litigant gives in wherever a case is still open.
  *
  * <p>This class is immutable and thread-safe.
  */
@@ -180,7 +180,7 @@ public final class SimulatedArbiters implements SimulatedParticipants {
     }
 
     /**
-     * Returns the arbiters. A test that mounts a court of its own must enrol these.
+     * Returns the arbiters. A test that mounts a court of its own must enroll these.
      *
      * @return their public keys, which are the same in every run
      */
@@ -224,7 +224,7 @@ public final class SimulatedArbiters implements SimulatedParticipants {
         return cases.stream().map(CourtCase::deadline).min(Comparator.naturalOrder());
     }
 
-    /** Both parties try, because the court may refuse a withdrawal, and the simulator may lack a key. */
+    /** Both litigants try, because the court may refuse a withdrawal, and the simulator may lack a key. */
     @Override
     public void finish(Turn turn) {
         for (CourtCase open : openCases(turn)) {

@@ -171,7 +171,7 @@ public final class TypedMarket {
         if (!type.terms().isDisputable()) {
             return selling;
         }
-        Client.Subscription defence = Litigant.defend(client, type.type(), policy, retryTimer);
+        Client.Subscription defense = Litigant.defend(client, type.type(), policy, retryTimer);
         Client.Subscription losses =
                 client.on(CourtCommands.TradeSettled.class, CourtCommands.subject(client.id()), trade -> {
                     if (trade.warrantyLost() > 0) {
@@ -185,7 +185,7 @@ public final class TypedMarket {
         return () -> {
             selling.close();
             losses.close();
-            defence.close();
+            defense.close();
         };
     }
 

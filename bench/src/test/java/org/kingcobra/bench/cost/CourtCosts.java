@@ -26,7 +26,7 @@ import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Dispute;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Leave;
 import org.kingcobra.court.CourtCommands.ListCases;
@@ -69,10 +69,10 @@ public final class CourtCosts {
                 replica.advanceTo(MarketCosts.START_MICROS);
                 return commands(MANY, i -> i % 2 == 0 ? new Join("eve") : new Leave());
             })
-            .add("enrol, dismiss", replica -> {
+            .add("enroll, dismiss", replica -> {
                 asked(replica, MINT, 1, i -> new Dismiss(outsider(0)));
                 List<ByteString> changes = MarketCosts.payloads(
-                        MANY, i -> i % 2 == 0 ? new Enrol(outsider(MANY + i)) : new Dismiss(outsider(MANY + i - 1)));
+                        MANY, i -> i % 2 == 0 ? new Enroll(outsider(MANY + i)) : new Dismiss(outsider(MANY + i - 1)));
                 return new Asked(MINT, NamedRequest.TAG, changes);
             })
             .add("cite", replica -> {

@@ -36,7 +36,7 @@ enum FusionReason implements Reason {
     }
 
     /** Registers these reasons with {@link Statuses}. */
-    public static final class Catalogue implements Statuses.Catalogue {
+    public static final class Catalog implements Statuses.Catalogue {
         @Override
         public List<Reason> reasons() {
             return List.of(values());

@@ -24,7 +24,7 @@ public record SensorRecord(
     public record Measurement(Instant time, long lo) {}
 
     /**
-     * The counts of a sensor's rounds and offences.
+     * The counts of a sensor's rounds and offenses.
      *
      * @param compared rounds in which its reading was compared with the others
      * @param omitted rounds that closed without a reading of it

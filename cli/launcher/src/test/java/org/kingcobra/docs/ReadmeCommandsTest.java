@@ -41,7 +41,7 @@ class ReadmeCommandsTest {
         List<String> lines = run(commands().get(0)).lines().toList();
         assertEquals("seed 7", lines.get(0));
         List<String> shown = Files.readAllLines(PAGE).stream()
-                .dropWhile(line -> !line.startsWith("offence  "))
+                .dropWhile(line -> !line.startsWith("offense  "))
                 .takeWhile(line -> !line.equals("```"))
                 .toList();
         assertTrue(shown.size() > 1 && lines.containsAll(shown), lines::toString);

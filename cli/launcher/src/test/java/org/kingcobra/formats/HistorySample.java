@@ -148,7 +148,7 @@ final class HistorySample {
             run(folder, "client --config ~/group.yaml key " + name);
             run(folder, "govern --config ~/group.yaml permit " + name);
         }
-        run(folder, "client --config ~/group.yaml --as authority enrol judge");
+        run(folder, "client --config ~/group.yaml --as authority enroll judge");
         String request = "";
         for (String line : TRADE.lines().toList()) {
             String answer = run(folder, "client --config ~/group.yaml --as " + line.replace("REQUEST", request));

@@ -61,7 +61,7 @@ record AdviceSection(CourtState court, KeyNames names) {
         return card(
                 "notes",
                 "Notes on prices and declines",
-                Html.of("Neither is an offence. Honest sellers get such notes too."),
+                Html.of("Neither is an offense. Honest sellers get such notes too."),
                 court.members().stream()
                         .flatMap(member -> member.notes().stream()
                                 .map(note -> Html.of(

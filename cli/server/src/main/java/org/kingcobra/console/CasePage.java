@@ -42,7 +42,7 @@ final class CasePage {
                 "{}<ol class='steps'>{}</ol><dl class='card'>{}{}{}</dl>",
                 Html.heading(
                         "Case " + open.number(),
-                        title("Claim of", matter.offence(), matter.accused()),
+                        title("Claim of", matter.offense(), matter.accused()),
                         Html.of("<span class='badge'>open</span>"),
                         "Nothing has been found yet."),
                 Arrays.stream(CourtCase.Phase.values())
@@ -72,7 +72,7 @@ final class CasePage {
                 "{}<dl class='card {}'>{}{}</dl>",
                 Html.heading(
                         "Case " + verdict.number(),
-                        title(ground, verdict.offence(), verdict.accused()),
+                        title(ground, verdict.offense(), verdict.accused()),
                         style.badge(),
                         verdict.at()),
                 style.cssClass(),
@@ -82,7 +82,7 @@ final class CasePage {
                 verdicts.facts(verdict));
     }
 
-    private Html title(String ground, String offence, ClientId accused) {
-        return Html.of("{} <bdi>{}</bdi> against {}", ground, offence, names.of(accused));
+    private Html title(String ground, String offense, ClientId accused) {
+        return Html.of("{} <bdi>{}</bdi> against {}", ground, offense, names.of(accused));
     }
 }

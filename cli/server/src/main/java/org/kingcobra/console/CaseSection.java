@@ -64,7 +64,7 @@ record CaseSection(CourtState court, KeyNames names) {
                 Html.of(
                         "{} <bdi>{}</bdi><small>{}</small>",
                         names.link(CasePage.path(open.number()), "#" + open.number()),
-                        matter.offence(),
+                        matter.offense(),
                         Html.quoted(matter.subject())),
                 names.of(matter.accused()),
                 names.of(matter.claimant()),

@@ -121,20 +121,20 @@ final class DetectionReader {
         }
         for (MemberRecord record : records.values()) {
             Optional<MemberRecord.Sentence> sentence = record.integrity().sentence();
-            sentence.ifPresent(each -> addKey(Kind.SUSPENDED_KEY, record, each.evidenceClass(), each.offence()));
+            sentence.ifPresent(each -> addKey(Kind.SUSPENDED_KEY, record, each.evidenceClass(), each.offense()));
             record.track().namedFor().stream()
-                    .filter(offence -> sentence.filter(each -> each.offence().equals(offence))
+                    .filter(offense -> sentence.filter(each -> each.offense().equals(offense))
                             .isEmpty())
-                    .forEach(offence -> addKey(Kind.ALARMED_MEMBER, record, EvidenceClass.STATISTICAL, offence));
+                    .forEach(offense -> addKey(Kind.ALARMED_MEMBER, record, EvidenceClass.STATISTICAL, offense));
         }
     }
 
-    private void addKey(Kind kind, MemberRecord record, EvidenceClass evidence, String offence) {
+    private void addKey(Kind kind, MemberRecord record, EvidenceClass evidence, String offense) {
         ClientId key = record.key();
         Owner unnamed = record.name().isEmpty() ? Owner.OTHER : Owner.BONDED;
         Owner owner =
                 names.containsKey(key) || record.availability().attendance().isPresent() ? Owner.NAMED : unnamed;
         found.add(new ServiceWarning(
-                kind, key.toHex(), names.getOrDefault(key, key.abbreviated()), owner, Optional.of(evidence), offence));
+                kind, key.toHex(), names.getOrDefault(key, key.abbreviated()), owner, Optional.of(evidence), offense));
     }
 }

@@ -121,7 +121,7 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                 .map(each -> Html.of(
                         "<div>{} {}<small>suspended until {}</small></div>",
                         EvidenceStyle.of(each.evidenceClass()).badge(),
-                        names.link(CasePage.path(each.verdict()), Html.of("<bdi>{}</bdi>", each.offence())),
+                        names.link(CasePage.path(each.verdict()), Html.of("<bdi>{}</bdi>", each.offense())),
                         each.until()));
         List<MemberRecord.Score> scores = member.integrity().scores();
         if (sentence.isEmpty() && scores.isEmpty() && member.track().namedFor().isEmpty()) {
@@ -131,8 +131,8 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                 "{}{}{}",
                 sentence,
                 member.track().namedFor().stream()
-                        .map(offence ->
-                                Html.of("<div>{} flagged for {}</div>", EvidenceStyle.STATISTICS.badge(), offence)),
+                        .map(offense ->
+                                Html.of("<div>{} flagged for {}</div>", EvidenceStyle.STATISTICS.badge(), offense)),
                 scores.stream()
                         .map(score -> Html.of(
                                 "<div class='score'>{} <span><bdi>{}</bdi>{}{}: {}\u00a0% of an alarm</span></div>",
@@ -140,7 +140,7 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                                         "statistics",
                                         score.points(),
                                         score.test().alarmScore()),
-                                score.offence(),
+                                score.offense(),
                                 score.victim().map(victim -> Html.of(" of {}", names.of(victim))),
                                 score.type().map(type -> " in " + type),
                                 percent(score))));

@@ -89,9 +89,9 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
             default ->
                 Lookups.find(client, new LookUpCase(number))
                         .map(open -> charge(
-                                "open", open.matter().offence(), open.matter().accused()))
+                                "open", open.matter().offense(), open.matter().accused()))
                         .or(() -> Lookups.find(client, new LookUpVerdict(number))
-                                .map(verdict -> charge("closed", verdict.offence(), verdict.accused())));
+                                .map(verdict -> charge("closed", verdict.offense(), verdict.accused())));
         };
     }
 
@@ -106,8 +106,8 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                 : Stream.empty();
     }
 
-    private Html charge(String state, String offence, ClientId accused) {
-        return Html.of("<bdi>{}</bdi>, against {}, {}", offence, names.unlinked(accused), state);
+    private Html charge(String state, String offense, ClientId accused) {
+        return Html.of("<bdi>{}</bdi>, against {}, {}", offense, names.unlinked(accused), state);
     }
 
     private Stream<Html> keys(String text, boolean isTrusted) {

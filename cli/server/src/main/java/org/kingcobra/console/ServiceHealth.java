@@ -268,7 +268,7 @@ public record ServiceHealth(
                         : Html.count(type.providers().size(), "offer") + ", but no seller in good standing");
     }
 
-    /** Only the authority enrols arbiters. */
+    /** Only the authority enrolls arbiters. */
     private ServiceWarning silent(ClientId arbiter, MemberRecord.Attendance attendance) {
         int missed = attendance.missedPanels();
         return new ServiceWarning(

@@ -13,7 +13,7 @@ import org.kingcobra.fusion.service.ChannelSummary;
  * @param subject a service's or a channel's name, {@code CHANNEL/SENSOR}, a type's number, or a key in hexadecimal
  * @param name the subject for people. The owner of a channel or a type has chosen it, but a member never has
  * @param evidence empty if the warning accuses nobody
- * @param reason the offence, if there is evidence
+ * @param reason the offense, if there is evidence
  */
 public record ServiceWarning(
         Kind kind, String subject, String name, Owner owner, Optional<EvidenceClass> evidence, String reason) {
@@ -21,7 +21,7 @@ public record ServiceWarning(
     public enum Kind {
         FAILING_HANDLER("It is retried until it succeeds: find the cause in a replica's log, and release a fix."),
         OVERDUE_WORK("Its later timers wait too. If the delay grows, reduce the service's timers or their work."),
-        WAITING_CASE("The money stays locked: start or enrol arbiters, or let the authority decide."),
+        WAITING_CASE("The money stays locked: start or enroll arbiters, or let the authority decide."),
         STALE_CHANNEL("Check the sensors and their bridge."),
         TYPE_WITHOUT_SELLERS("Orders are refused: start a seller, or delete the type."),
         SILENT_ARBITER("Disputes require arbiters: run kingcobra arbiter."),

@@ -28,7 +28,7 @@ final class SummarySection {
     private static final int SHOWN = 6;
 
     /** One key with the accusations against it. The anchor leads to the verdict. */
-    private record Charged(ClientId key, String offence, Html reason, String anchor) {}
+    private record Charged(ClientId key, String offense, Html reason, String anchor) {}
 
     private final ConsoleSnapshot snapshot;
     private final KeyNames names;
@@ -142,9 +142,9 @@ final class SummarySection {
     }
 
     private Html card(EvidenceStyle style, String predicate, List<Charged> all) {
-        Map<String, List<Charged>> byOffence =
-                all.stream().collect(Collectors.groupingBy(Charged::offence, LinkedHashMap::new, Collectors.toList()));
-        int shown = Math.max(1, SHOWN / Math.max(1, byOffence.size()));
+        Map<String, List<Charged>> byOffense =
+                all.stream().collect(Collectors.groupingBy(Charged::offense, LinkedHashMap::new, Collectors.toList()));
+        int shown = Math.max(1, SHOWN / Math.max(1, byOffense.size()));
         return Html.of(
                 "<div class='card {}{}' id='{}'><h2><span class='kind'>{}</span><span class='total'><b>{}</b> {}</span></h2><p class='meaning'>{}</p>{}</div>\n",
                 style.cssClass(),
@@ -154,16 +154,16 @@ final class SummarySection {
                 Html.number(all.stream().map(Charged::key).distinct().count()),
                 predicate,
                 style.meaning,
-                byOffence.entrySet().stream().map(group -> offence(style, group.getKey(), group.getValue(), shown)));
+                byOffense.entrySet().stream().map(group -> offense(style, group.getKey(), group.getValue(), shown)));
     }
 
-    private Html offence(EvidenceStyle style, String offence, List<Charged> charged, int shown) {
+    private Html offense(EvidenceStyle style, String offense, List<Charged> charged, int shown) {
         String id = style.cssClass() + "-"
-                + Digest.of(ByteString.copyFromUtf8(offence)).abbreviated();
+                + Digest.of(ByteString.copyFromUtf8(offense)).abbreviated();
         return Html.of(
-                "<div class='offence' id='{}'><h3><bdi>{}</bdi>{}</h3>{}</div>",
+                "<div class='offense' id='{}'><h3><bdi>{}</bdi>{}</h3>{}</div>",
                 id,
-                offence,
+                offense,
                 Html.when(charged.size() > 1, " <span>{}</span>", Html.number(charged.size())),
                 Html.capped(
                         id + "-more",
@@ -205,7 +205,7 @@ final class SummarySection {
                                     sentence.verdict(),
                                     new Charged(
                                             record.key(),
-                                            sentence.offence(),
+                                            sentence.offense(),
                                             Optional.ofNullable(verdicts.get(sentence.verdict()))
                                                     .map(this::reason)
                                                     .orElse(Html.of(
@@ -219,18 +219,18 @@ final class SummarySection {
     private List<Charged> named(CourtState court) {
         return court.members().stream()
                 .flatMap(member -> member.track().namedFor().stream()
-                        .filter(offence -> member.integrity()
+                        .filter(offense -> member.integrity()
                                 .sentence()
-                                .filter(sentence -> sentence.offence().equals(offence))
+                                .filter(sentence -> sentence.offense().equals(offense))
                                 .isEmpty())
-                        .map(offence -> court.convictions().stream()
+                        .map(offense -> court.convictions().stream()
                                 .filter(verdict -> verdict.accused().equals(member.key())
-                                        && verdict.offence().equals(offence))
+                                        && verdict.offense().equals(offense))
                                 .findFirst()
                                 .map(verdict -> new Charged(
-                                        member.key(), offence, reason(verdict), "verdict-" + verdict.number()))
+                                        member.key(), offense, reason(verdict), "verdict-" + verdict.number()))
                                 .orElseGet(() -> new Charged(
-                                        member.key(), offence, Html.of("its verdict is not on this page"), "members"))))
+                                        member.key(), offense, Html.of("its verdict is not on this page"), "members"))))
                 .toList();
     }
 
@@ -247,7 +247,7 @@ final class SummarySection {
     private static List<Charged> losers(CourtState court) {
         return court.decisions().stream()
                 .collect(Collectors.groupingBy(
-                        verdict -> Map.entry(verdict.accused(), verdict.offence()),
+                        verdict -> Map.entry(verdict.accused(), verdict.offense()),
                         LinkedHashMap::new,
                         Collectors.toList()))
                 .values()
@@ -256,7 +256,7 @@ final class SummarySection {
                 .sorted(Comparator.comparingInt(cases -> -lost(cases).size()))
                 .map(cases -> new Charged(
                         cases.get(0).accused(),
-                        cases.get(0).offence(),
+                        cases.get(0).offense(),
                         Html.of("lost {} of {}", lost(cases).size(), Html.count(cases.size(), "recent case")),
                         "verdict-" + lost(cases).get(0).number()))
                 .toList();

@@ -153,7 +153,7 @@ final class VerdictSection {
                 "<details class='verdict' id='verdict-{}'><summary>{}<span><b><bdi>{}</bdi></b>{} <span class='dim'>· <bdi>{}</bdi></span></span>{}</summary><dl>{}</dl></details>\n",
                 verdict.number(),
                 names.unlinked(verdict.accused()),
-                verdict.offence(),
+                verdict.offense(),
                 Html.when(isLifted(verdict), " <span class='badge'>lifted</span>"),
                 gist(verdict),
                 verdict.at(),

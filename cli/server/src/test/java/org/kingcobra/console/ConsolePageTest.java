@@ -79,7 +79,7 @@ class ConsolePageTest {
     void theThreeKindsOfEvidenceStandApart() {
         town.openMarket();
         List.of("alice", "forger", "cheat", "sloppy").forEach(name -> town.join(name, name));
-        List.of("a", "b", "c").forEach(name -> town.enrol(name, true));
+        List.of("a", "b", "c").forEach(name -> town.enroll(name, true));
         List.of("cheat", "sloppy").forEach(town::offer);
         assertHas(page(), "Nobody is convicted or suspended.");
 

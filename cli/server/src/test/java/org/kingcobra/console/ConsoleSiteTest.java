@@ -105,7 +105,7 @@ class ConsoleSiteTest {
     void eachLinkLeadsToAPageAndNoTextOfAClientActs() {
         town.openMarket();
         town.offer("mallory");
-        town.enrol("arbiter", true);
+        town.enroll("arbiter", true);
         town.cheat("mallory", "alice");
         town.pay("mallory", "authority", 30, ConsoleTown.HOSTILE);
         town.openChannel("mallory", "..", "'><img>\u202e", MINUTE);
@@ -221,7 +221,7 @@ class ConsoleSiteTest {
     @Tag("full")
     void aCaseKeepsItsAddressAndAWrongArbiterIsNamed() {
         town.openMarket();
-        List.of("a", "b", "c").forEach(name -> town.enrol(name, !name.equals("c")));
+        List.of("a", "b", "c").forEach(name -> town.enroll(name, !name.equals("c")));
         town.offer("mallory");
         String address = CasePage.path(town.cheat("mallory", "alice"));
         assertHas(open(address), "aria-current='step'>answer", "lorem ipsum");
@@ -301,7 +301,7 @@ class ConsoleSiteTest {
 
     @Test
     void anArbiterIsSilentAfterThreeHours() {
-        town.enrol("alice", true);
+        town.enroll("alice", true);
         assertEquals(List.of(), warnings());
         harness.advance(Duration.ofHours(3));
         assertEquals(List.of("alice: last seen 3 h ago"), warnings());

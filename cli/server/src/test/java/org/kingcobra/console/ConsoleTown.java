@@ -32,10 +32,10 @@ import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.CourtCommands.Attend;
 import org.kingcobra.court.CourtCommands.Concede;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtRules;
-import org.kingcobra.court.Offence;
+import org.kingcobra.court.Offense;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.CourtReader;
@@ -81,14 +81,14 @@ public final class ConsoleTown {
     private long orders;
 
     /** Asks {@link Witness} to convict a key. */
-    public record Testify(ClientId key, String offence, String subject) implements Command<Done> {}
+    public record Testify(ClientId key, String offense, String subject) implements Command<Done> {}
 
     /** A user's service that brings any proof. */
     public static final class Witness {
         public Witness(Definition service) {
             service.action(
                     Testify.class,
-                    (charge, call) -> Offence.named(charge.offence)
+                    (charge, call) -> Offense.named(charge.offense)
                             .prove(call, charge.key, charge.subject, ByteString.copyFromUtf8(charge.subject)));
         }
     }
@@ -123,8 +123,8 @@ public final class ConsoleTown {
         client(name).call(new Join(chosenName, Optional.of(300L)));
     }
 
-    public void prove(String name, String offence, String subject) {
-        authority.call(new Testify(key(name), offence, subject));
+    public void prove(String name, String offense, String subject) {
+        authority.call(new Testify(key(name), offense, subject));
     }
 
     public void openMarket() {
@@ -135,8 +135,8 @@ public final class ConsoleTown {
                 TypeTerms.NONE.withDisputeWindowMicros(micros(Duration.ofHours(2)))));
     }
 
-    public void enrol(String name, boolean isHonest) {
-        authority.call(new Enrol(key(name)));
+    public void enroll(String name, boolean isHonest) {
+        authority.call(new Enroll(key(name)));
         client(name).call(new Attend());
         Judge judge =
                 matter -> matter.reply().equals(Optional.of(GOOD)) == isHonest ? Panel.Vote.REJECT : Panel.Vote.UPHOLD;

@@ -134,8 +134,8 @@ record AttackStrategy(String name, String summary, Consumer<TrialMarket> script)
     }
 
     private static void lot(TrialMarket market) {
-        List<ClientId> bribed = market.enrol("eve's arbiter", 4, matter -> Panel.Vote.UPHOLD);
-        List<ClientId> roll = market.enrol("arbiter", 8, TrialMarket.FAIR);
+        List<ClientId> bribed = market.enroll("eve's arbiter", 4, matter -> Panel.Vote.UPHOLD);
+        List<ClientId> roll = market.enroll("arbiter", 8, TrialMarket.FAIR);
         Player bob = seller(market, "bob", PRICE, Delivery.GOOD);
         claimFalsely(market, trade -> "eve", deal -> {
             Digest nonce = Digest.hasher().add(market.nextNumber()).digest();
@@ -205,8 +205,8 @@ record AttackStrategy(String name, String summary, Consumer<TrialMarket> script)
     }
 
     private static void lazy(TrialMarket market) {
-        market.enrol("eve's idler", 1, market.isCheating() ? matter -> Panel.Vote.ABSTAIN : TrialMarket.FAIR);
-        market.enrol("eve's arbiter", 1, market.isCheating() ? matter -> Panel.Vote.UPHOLD : TrialMarket.FAIR);
+        market.enroll("eve's idler", 1, market.isCheating() ? matter -> Panel.Vote.ABSTAIN : TrialMarket.FAIR);
+        market.enroll("eve's arbiter", 1, market.isCheating() ? matter -> Panel.Vote.UPHOLD : TrialMarket.FAIR);
         seller(market, "bob", PRICE, Delivery.GOOD);
         for (int trade = 0; trade < CASES; trade++) {
             market.order(market.player("grumbler"), market.nextNumber()).ifPresent(market::dispute);
@@ -215,7 +215,7 @@ record AttackStrategy(String name, String summary, Consumer<TrialMarket> script)
 
     /** Eve concedes nothing, so each case reaches the arbiters. */
     private static void unknown(TrialMarket market) {
-        market.enrol("arbiter", CourtRules.SEATS, matter -> Panel.Vote.ABSTAIN);
+        market.enroll("arbiter", CourtRules.SEATS, matter -> Panel.Vote.ABSTAIN);
         cheat(market, "eve", PRICE).goesAway();
         market.customers(TRADES);
     }

@@ -170,8 +170,8 @@ public final class Cloud implements AutoCloseable {
             }
         }
         for (Verdict verdict : verdicts) {
-            findings.add(new Finding(participants.name(verdict.accused()), verdict.offence(), roundOf(verdict)));
-            if (verdict.offence().equals(Verdict.DOUBLE_SPEND) && !provesDoubleSpend(verdict)) {
+            findings.add(new Finding(participants.name(verdict.accused()), verdict.offense(), roundOf(verdict)));
+            if (verdict.offense().equals(Verdict.DOUBLE_SPEND) && !provesDoubleSpend(verdict)) {
                 unverified.add(participants.name(verdict.accused()));
             }
         }

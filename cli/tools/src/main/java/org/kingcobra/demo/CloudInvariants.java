@@ -34,11 +34,11 @@ final class CloudInvariants {
         checks.add(none(
                 "no-honest-node-convicted",
                 "convicted although honest",
-                score.offences().stream().flatMap(row -> row.wronged().stream()).toList()));
+                score.offenses().stream().flatMap(row -> row.wronged().stream()).toList()));
         checks.add(none(
-                isStory ? "every-offender-caught" : "every-provable-offence-convicted",
+                isStory ? "every-offender-caught" : "every-provable-offense-convicted",
                 "not caught",
-                score.offences().stream()
+                score.offenses().stream()
                         .filter(row -> isStory || row.isProvable())
                         .flatMap(row -> row.missed().stream())
                         .toList()));

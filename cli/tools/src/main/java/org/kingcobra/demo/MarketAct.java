@@ -223,7 +223,7 @@ final class MarketAct {
         return refusedDisputes.count(seller);
     }
 
-    /** How often, at most, a test has observed a seller, an arbiter or a complainant that does not commit the test's offence. */
+    /** How often, at most, a test has observed a seller, an arbiter or a complainant that does not commit the test's offense. */
     long honestObservations() {
         long ofRecords = 0;
         for (String name : Iterables.concat(population.arbiters(), honestBuyers)) {

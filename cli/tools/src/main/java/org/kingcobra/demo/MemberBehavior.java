@@ -24,19 +24,19 @@ enum MemberBehavior {
     /** An arbiter that always votes against the truth. */
     FALSE_VOTER(Verdict.WRONG_VOTES);
 
-    private final Optional<String> offence;
+    private final Optional<String> offense;
 
     MemberBehavior() {
-        offence = Optional.empty();
+        offense = Optional.empty();
     }
 
-    MemberBehavior(String offence) {
-        this.offence = Optional.of(offence);
+    MemberBehavior(String offense) {
+        this.offense = Optional.of(offense);
     }
 
-    /** The court's name for it, if it is an offence. */
-    Optional<String> offence() {
-        return offence;
+    /** The court's name for it, if it is an offense. */
+    Optional<String> offense() {
+        return offense;
     }
 
     boolean isProvable() {

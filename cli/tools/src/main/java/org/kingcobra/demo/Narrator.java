@@ -17,7 +17,7 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
 
 /**
- * Narrates the case of the first member of each conduct. The population gives the offence, and the group's record gives
+ * Narrates the case of the first member of each conduct. The population gives the offense, and the group's record gives
  * the consequences.
  */
 final class Narrator {
@@ -112,7 +112,7 @@ final class Narrator {
                         sensor, population.victim(sensor)));
     }
 
-    /** The offence, and the verdict with its evidence. */
+    /** The offense, and the verdict with its evidence. */
     private Chapter convicted(String title, String member, String... action) {
         List<String> lines = new ArrayList<>(List.of(action));
         lines.add(against(member, convictions)
@@ -170,7 +170,7 @@ final class Narrator {
         MemberRecord record = record(seller);
         List<String> honest = population.with(MemberBehavior.HONEST, population.sellers());
         return Chapter.of(
-                "An outage is not an offence",
+                "An outage is not an offense",
                 line(
                         "%s is down, and %d orders expire. The court rejects claims of denial, because"
                                 + " the seller served nobody.",

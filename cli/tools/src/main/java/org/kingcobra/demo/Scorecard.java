@@ -12,21 +12,21 @@ import org.kingcobra.court.Verdict;
 /**
  * The comparison of the group's convictions with the true offenders.
  *
- * @param offences those with an offender or a conviction
- * @param honestObservations how often a test has observed a member that does not commit the test's offence
+ * @param offenses those with an offender or a conviction
+ * @param honestObservations how often a test has observed a member that does not commit the test's offense
  */
-public record Scorecard(List<Row> offences, long honestObservations) {
-    /** The offence of a replica. */
+public record Scorecard(List<Row> offenses, long honestObservations) {
+    /** The offense of a replica. */
     static final String FALSE_REPLIES = "false replies";
 
     /** All tests of the demo raise an alarm at this much evidence. */
     private static final int THRESHOLD_BITS = 20;
 
     /** One conviction, and the round in which it came. */
-    record Finding(String accused, String offence, int round) {}
+    record Finding(String accused, String offense, int round) {}
 
     /**
-     * One offence.
+     * One offense.
      *
      * @param isProvable whether a proof convicts of it. Otherwise a sequential test does
      * @param delayRounds for each caught offender, the round of its conviction. All offenders begin in round 1
@@ -78,18 +78,18 @@ public record Scorecard(List<Row> offences, long honestObservations) {
         rows.add(row(
                 FALSE_REPLIES, /* isProvable= */ true, tamperedReplica.stream().toList(), findings));
         for (MemberBehavior conduct : MemberBehavior.values()) {
-            conduct.offence()
-                    .ifPresent(offence ->
-                            rows.add(row(offence, conduct.isProvable(), population.with(conduct), findings)));
+            conduct.offense()
+                    .ifPresent(offense ->
+                            rows.add(row(offense, conduct.isProvable(), population.with(conduct), findings)));
         }
         rows.add(row(Verdict.IDLE_SEATS, /* isProvable= */ false, List.of(), findings));
         rows.removeIf(row -> row.offenders() == 0 && row.wronged.isEmpty());
         return new Scorecard(List.copyOf(rows), honestObservations);
     }
 
-    private static Row row(String offence, boolean isProvable, List<String> offenders, List<Finding> findings) {
+    private static Row row(String offense, boolean isProvable, List<String> offenders, List<Finding> findings) {
         List<Finding> own =
-                findings.stream().filter(found -> found.offence.equals(offence)).toList();
+                findings.stream().filter(found -> found.offense.equals(offense)).toList();
         List<Integer> delays = new ArrayList<>();
         List<String> missed = new ArrayList<>();
         for (String offender : offenders) {
@@ -105,25 +105,25 @@ public record Scorecard(List<Row> offences, long honestObservations) {
                 .distinct()
                 .sorted()
                 .toList();
-        return new Row(offence, isProvable, List.copyOf(delays), List.copyOf(missed), wronged);
+        return new Row(offense, isProvable, List.copyOf(delays), List.copyOf(missed), wronged);
     }
 
-    /** How many corrupt members are named for their own offence. A replica is no member. */
+    /** How many corrupt members are named for their own offense. A replica is no member. */
     public int named() {
-        return offences.stream()
+        return offenses.stream()
                 .filter(row -> !row.name.equals(FALSE_REPLIES))
                 .mapToInt(Row::caught)
                 .sum();
     }
 
-    /** Convictions by proof of a member that has not committed the offence. */
+    /** Convictions by proof of a member that has not committed the offense. */
     public int falseProofs() {
-        return wronged(offences.stream().filter(Row::isProvable));
+        return wronged(offenses.stream().filter(Row::isProvable));
     }
 
-    /** Convictions by a test of a member that has not committed the offence. */
+    /** Convictions by a test of a member that has not committed the offense. */
     public int falseAlarms() {
-        return wronged(offences.stream().filter(row -> !row.isProvable));
+        return wronged(offenses.stream().filter(row -> !row.isProvable));
     }
 
     private static int wronged(Stream<Row> rows) {

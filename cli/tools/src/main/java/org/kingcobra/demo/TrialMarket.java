@@ -217,12 +217,12 @@ final class TrialMarket {
         return requireNonNull(byKey.get(key));
     }
 
-    /** Enrols arbiters, and returns the whole roll. Fair ones fill it up to five before the first case. */
-    List<ClientId> enrol(String name, int count, Judge judge) {
+    /** Enrolls arbiters, and returns the whole roll. Fair ones fill it up to five before the first case. */
+    List<ClientId> enroll(String name, int count, Judge judge) {
         for (int i = 0; i < count; i++) {
             Player arbiter = player(name + " " + roll.size());
             arbiter.program = new Arbiter(arbiter.client, arbiter.identity, judge)::step;
-            player(AUTHORITY).client.call(new CourtCommands.Enrol(arbiter.client.id()));
+            player(AUTHORITY).client.call(new CourtCommands.Enroll(arbiter.client.id()));
             roll.add(arbiter.client.id());
         }
         return List.copyOf(roll);
@@ -328,7 +328,7 @@ final class TrialMarket {
             profitMax += group.service(CourtService.class).disputeFee();
         }
 
-        var unusedRoll = enrol("arbiter", CourtRules.SEATS - roll.size(), FAIR);
+        var unusedRoll = enroll("arbiter", CourtRules.SEATS - roll.size(), FAIR);
         hear(deal.buyer.litigant.dispute(deal.request).join().orThrow());
     }
 

@@ -35,7 +35,7 @@ class CloudIT {
                         "false readings 1",
                         "false claims 1",
                         "wrong votes 1"),
-                onGroup.score().offences().stream()
+                onGroup.score().offenses().stream()
                         .map(row -> row.name() + " " + row.caught())
                         .toList());
         assertTrue(onGroup.story().get(0).lines().get(1).endsWith("The standby replica-4 takes over."));
@@ -74,21 +74,21 @@ class CloudIT {
         assertEquals(
                 List.of(7, 0L),
                 List.of(
-                        report.score().offences().size(),
-                        report.score().offences().stream()
+                        report.score().offenses().size(),
+                        report.score().offenses().stream()
                                 .filter(row -> !row.missed().isEmpty())
                                 .count()),
                 report.score()::toString);
         assertTrue(report.cases().appealed() > 0 && !report.rivalLosses().isEmpty(), report::toString);
     }
 
-    /** The invariants of each run cover the provable offences, the rivals, and that no honest member is convicted. */
+    /** The invariants of each run cover the provable offenses, the rivals, and that no honest member is convicted. */
     @Test
     @Tag("nightly")
     void twentySeedsOf257MembersFindNineteenOfTwentyCheatsWithin75Trades() {
         List<Scorecard.Row> cheats = new ArrayList<>();
         for (long seed = 1; seed <= 20; seed++) {
-            atScale(seed, 257).score().offences().stream()
+            atScale(seed, 257).score().offenses().stream()
                     .filter(row -> row.name().equals(Matter.POOR_GOODS))
                     .forEach(cheats::add);
         }

@@ -35,8 +35,8 @@ class CloudInvariantsTest {
         findings.add(new Finding("replica-2", Scorecard.FALSE_REPLIES, 1));
         for (String member : CAST.members()) {
             CAST.conduct(member)
-                    .offence()
-                    .ifPresent(offence -> findings.add(new Finding(member, offence, findings.size())));
+                    .offense()
+                    .ifPresent(offense -> findings.add(new Finding(member, offense, findings.size())));
         }
     }
 
@@ -105,19 +105,19 @@ class CloudInvariantsTest {
     }
 
     @Test
-    void aConvictionOfAnotherOffenceCatchesNobody() {
-        findings.replaceAll(found -> found.offence().equals(Matter.POOR_GOODS)
+    void aConvictionOfAnotherOffenseCatchesNobody() {
+        findings.replaceAll(found -> found.offense().equals(Matter.POOR_GOODS)
                 ? new Finding(found.accused(), Matter.DENIAL, found.round())
                 : found);
         assertBroken("no-honest-node-convicted", "every-offender-caught");
     }
 
     @Test
-    void atScaleOnlyAProvableOffenceMustBeCaught() {
-        findings.removeIf(found -> found.offence().equals(Matter.POOR_GOODS));
+    void atScaleOnlyAProvableOffenseMustBeCaught() {
+        findings.removeIf(found -> found.offense().equals(Matter.POOR_GOODS));
         assertEquals(List.of(), broken(/* isStory= */ false));
-        findings.removeIf(found -> found.offence().equals(Verdict.DOUBLE_SPEND));
-        assertEquals(List.of("every-provable-offence-convicted"), broken(/* isStory= */ false));
+        findings.removeIf(found -> found.offense().equals(Verdict.DOUBLE_SPEND));
+        assertEquals(List.of("every-provable-offense-convicted"), broken(/* isStory= */ false));
     }
 
     @Test

@@ -204,7 +204,10 @@ final class Convictions {
         return Reply.done(Codec.LONG.encode(number));
     }
 
-    /** A member's newest conviction stays, because its lift bars old evidence. A group has fewer members than entries. */
+    /**
+     * Keeps each replica's latest conviction, even a lifted one. Otherwise the old evidence could convict it again. A
+     * group has fewer replicas than the record has entries, so another conviction can always be dropped.
+     */
     private void dropOldestWithoutEffect() {
         long oldest = byNumber.view().values().stream()
                 .filter(each -> !isMember(each.key()) || !newestOf(each.key()).equals(Optional.of(each)))

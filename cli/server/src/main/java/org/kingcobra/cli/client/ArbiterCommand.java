@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
                 + " vote that the judge returns.",
         footer = {
             "",
-            "A judge program reads one JSON object from standard input, with the fields%noffence,"
+            "A judge program reads one JSON object from standard input, with the fields%noffense,"
                     + " claimant, accused, subject, type, request, reply and money.",
             "It must print uphold, reject or abstain. See docs/how-to/arbitrate.md.%nTo run several"
                     + " arbiters, pass a comma-separated list of keys to --as."
@@ -83,7 +83,7 @@ public final class ArbiterCommand extends Subcommand {
             Answer<Answer.Done> attended = client.submit(new Attend()).join();
             if (!attended.isDone()) {
                 throw new UsageException("the group does not know " + name + " as an arbiter ("
-                        + attended.status().name() + "): run kingcobra client --as authority enrol " + name);
+                        + attended.status().name() + "): run kingcobra client --as authority enroll " + name);
             }
             Client.Subscription voting =
                     new Arbiter(client, ConnectionOptions.identity(connection.config(), name), judge).start();
@@ -119,7 +119,7 @@ public final class ArbiterCommand extends Subcommand {
     private Judge announcing(String name, Judge judge) {
         return matter -> {
             Vote vote = judge.judge(matter);
-            warn(name + " votes " + vote + " on " + SafeText.of(matter.offence()) + " by " + matter.accused());
+            warn(name + " votes " + vote + " on " + SafeText.of(matter.offense()) + " by " + matter.accused());
             return vote;
         };
     }

@@ -26,7 +26,7 @@ import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Dispute;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Leave;
 import org.kingcobra.court.CourtCommands.Lift;
@@ -66,7 +66,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
             case CONCEDE -> new Plan(new Concede(caseNumber(words)), "conceded=" + caseNumber(words));
             case APPEAL -> new Plan(new Appeal(caseNumber(words)), "appealed=" + caseNumber(words));
             case CITE -> cite(words);
-            case ENROL -> new Plan(new Enrol(names.key(words.get(0))), "enrolled=" + words.get(0));
+            case ENROL -> new Plan(new Enroll(names.key(words.get(0))), "enrolled=" + words.get(0));
             case DISMISS -> new Plan(new Dismiss(names.key(words.get(0))), "dismissed=" + words.get(0));
             case SUSPEND -> new Plan(new Suspend(names.key(words.get(0))), "suspended=" + words.get(0));
             case LIFT -> new Plan(new Lift(names.key(words.get(0)), words.get(1)), "lifted=" + words.get(0));
@@ -134,12 +134,12 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
         member.leavesAt().ifPresent(time -> row.append(" leaves=").append(seconds(time)));
         member.integrity()
                 .sentence()
-                .ifPresent(sentence -> row.append(" verdict=" + sentence.verdict() + " offence="
-                        + SafeText.json(sentence.offence()) + " until=" + seconds(sentence.until())));
+                .ifPresent(sentence -> row.append(" verdict=" + sentence.verdict() + " offense="
+                        + SafeText.json(sentence.offense()) + " until=" + seconds(sentence.until())));
         member.integrity()
                 .scores()
                 .forEach(score -> row.append(" score=")
-                        .append(SafeText.json(score.offence() + ": " + score.points() + " of "
+                        .append(SafeText.json(score.offense() + ": " + score.points() + " of "
                                 + 16 * score.test().thresholdBits())));
         member.notes()
                 .forEach(note -> row.append(" note=")
@@ -155,7 +155,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
         return (track.votesWith() + track.votesAgainst() + track.seatsIdle() > 0 ? votes : "")
                 + (track.claimsWon() + track.claimsLost() > 0 ? claims : "")
                 + track.namedFor().stream()
-                        .map(offence -> " named=" + SafeText.json(offence))
+                        .map(offense -> " named=" + SafeText.json(offense))
                         .collect(Collectors.joining());
     }
 
@@ -166,7 +166,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
 
     private String row(CourtCase open) {
         Matter matter = open.matter();
-        return "case=" + open.number() + " offence=" + SafeText.json(matter.offence()) + " claimant="
+        return "case=" + open.number() + " offense=" + SafeText.json(matter.offense()) + " claimant="
                 + names.name(matter.claimant()) + " accused="
                 + names.name(matter.accused()) + " phase=" + open.phase()
                 + (open.phase() == CourtCase.Phase.WAITING ? "" : " until=" + seconds(open.deadline()))

@@ -29,7 +29,7 @@ record ProgramJudge(ExternalProgram program) implements Judge {
     }
 
     private record Json(
-            String offence,
+            String offense,
             ClientId claimant,
             ClientId accused,
             String subject,
@@ -42,7 +42,7 @@ record ProgramJudge(ExternalProgram program) implements Judge {
 
     private static String json(Matter matter) {
         return JsonOutput.of(new Json(
-                matter.offence(),
+                matter.offense(),
                 matter.claimant(),
                 matter.accused(),
                 matter.subject(),

@@ -169,7 +169,7 @@ class GatewayIT {
                 group.run("gateway", "mint 1 bob"); // It is ordered and refused.
             }
             group.run("authority", "mint 101 gateway");
-            group.run("authority", "enrol bob");
+            group.run("authority", "enroll bob");
             group.run("bob", "define 1 translation");
             // An offer holds its envelope's digest. Only the route of a client's first envelope is free of timing.
             group.asAnotherProcess("bob").execute("offer 1 french 5 60", Optional.empty());

@@ -32,7 +32,7 @@ import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.CourtRules;
-import org.kingcobra.court.Offence;
+import org.kingcobra.court.Offense;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Hop;
@@ -268,7 +268,7 @@ class ProofReportTest {
         Mount court = Court.mount(CourtRules.defaults(BOB, List.of()));
         ServiceHarness harness = ServiceHarness.with(LEDGER, court, Services.mount("warden", service -> {
             service.command(Convict.class, (convict, call) -> {
-                Offence.named("littering").prove(call, BOB, convict.subject(), ByteString.EMPTY);
+                Offense.named("littering").prove(call, BOB, convict.subject(), ByteString.EMPTY);
                 return true;
             });
             return this;

@@ -274,7 +274,7 @@ class TextClientTest {
                 bob reply $R hallo => OK .*
                 alice#1 dispute $R => OK case=1
                 alice#1 dispute $R => OK case=1
-                alice cases => OK case=1 offence="poor goods" claimant=alice accused=bob phase=ANSWER until=2023-11-14T23:13:20Z awaits=bob money=IN_ESCROW amount=20 payer=alice reference="order .*" coin=18 exchanges=8 origin=2 origin-kind=MINTED .* origin-amount=100 .* trail=ORIGIN
+                alice cases => OK case=1 offense="poor goods" claimant=alice accused=bob phase=ANSWER until=2023-11-14T23:13:20Z awaits=bob money=IN_ESCROW amount=20 payer=alice reference="order .*" coin=18 exchanges=8 origin=2 origin-kind=MINTED .* origin-amount=100 .* trail=ORIGIN
                 bob cases => OK case=1 .* awaits=bob money=IN_ESCROW amount=20 payer=alice reference="order [^"]*" trail=PRIVATE
                 alice appeal 1 => REFUSED WRONG_PHASE the case is in the phase ANSWER
                 bob concede 1 => OK conceded=1
@@ -295,8 +295,8 @@ class TextClientTest {
                 bob cite alice -3 => OK cited=alice rating=-3
                 alice candidates => OK member=bob .*; member=arbiter-.*
                 alice tree => OK member=arbiter-.; .*; member=bob parent=arbiter-.
-                bob enrol alice => REFUSED NOT_THE_AUTHORITY
-                authority enrol alice => OK enrolled=alice
+                bob enroll alice => REFUSED NOT_THE_AUTHORITY
+                authority enroll alice => OK enrolled=alice
                 authority dismiss alice => OK dismissed=alice
                 authority suspend bob => REFUSED NOT_NAMED.*
                 authority lift bob it was a mistake => REFUSED NOT_SUSPENDED
@@ -370,7 +370,7 @@ class TextClientTest {
                 alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3, but the free coins are worth 0
                 alice#b send 3 bob => OK sent=3 to=bob payment=2
                 alice#b send 3 bob => OK sent=3 to=bob payment=2
-                authority enrol bob => OK .*
+                authority enroll bob => OK .*
                 bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
                 bob define 1 x => OK defined=x
                 bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN

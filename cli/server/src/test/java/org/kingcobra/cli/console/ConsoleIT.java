@@ -50,7 +50,7 @@ import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.court.CourtCommands.Concede;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
@@ -216,7 +216,7 @@ class ConsoleIT {
     private static void checkVerdictReceipt(Proven proven) {
         Reply reply = assertInstanceOf(Proven.Answered.class, proven).reply();
         Verdict verdict = NamedRequest.answer(new LookUpVerdict(0), reply).orThrow();
-        assertEquals(List.of(ConsoleTown.key("mallory"), "forgery"), List.of(verdict.accused(), verdict.offence()));
+        assertEquals(List.of(ConsoleTown.key("mallory"), "forgery"), List.of(verdict.accused(), verdict.offense()));
     }
 
     /** The page made no element of a name, asked only its origin, and broke no rule of its policy. The policy holds. */
@@ -260,7 +260,7 @@ class ConsoleIT {
 
     private void checkWarningsAndCharts() {
         town.openMarket();
-        town.client("authority").call(new Enrol(ConsoleTown.key("arbiter")));
+        town.client("authority").call(new Enroll(ConsoleTown.key("arbiter")));
         click(".brand a");
         awaitText("#silent-arbiter", "never seen");
         awaitText("#type-without-sellers", "forecast");

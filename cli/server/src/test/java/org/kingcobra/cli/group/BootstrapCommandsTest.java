@@ -146,7 +146,7 @@ class BootstrapCommandsTest {
         new GroupAuthority(group.client("a")).permit(ServiceHarness.identity("friend"));
         for (Command<?> command : List.<Command<?>>of(
                 new LedgerCommands.Mint(100, 1, friend),
-                new CourtCommands.Enrol(friend),
+                new CourtCommands.Enroll(friend),
                 new CourtCommands.Dismiss(friend))) {
             Map<String, Digest> before = group.stateRoots();
             assertTrue(group.client("a").submit(command).join().is(CoreStatus.APPROVAL_RECORDED));

@@ -134,7 +134,7 @@ class WaitingWorkTest {
     void aFailingVerdictHandlerNamesItsServiceAndNotTheCourt(Bug bug) {
         alice.call(new Install(bug));
         town.join("alice", "alice");
-        town.enrol("arbiter", true);
+        town.enroll("arbiter", true);
         town.client("bob").call(new Concede(alice.call(new Claim())));
         group.advance(MINUTE);
         assertLinesMatch(List.of("1 service has a failing handler \\(insurance: court.Delivery .*"), status());
@@ -186,7 +186,7 @@ class WaitingWorkTest {
         town.openMarket();
         town.join("seller", "seller");
         town.offer("seller");
-        town.enrol("arbiter", true);
+        town.enroll("arbiter", true);
         List<Long> cases = List.of(town.cheat("seller", "alice"), town.cheat("seller", "bob"));
         assertEquals(List.of(), status());
 

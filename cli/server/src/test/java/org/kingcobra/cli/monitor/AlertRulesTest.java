@@ -401,7 +401,7 @@ class AlertRulesTest {
         harness.advanceTo(1_000 * start.toEpochMilli());
         ConsoleTown town = new ConsoleTown(harness::client, start::toEpochMilli);
         town.openMarket();
-        town.enrol("arbiter", true);
+        town.enroll("arbiter", true);
         town.openChannel("authority", "hall", "°C", Duration.ofMinutes(1));
         if (isOffered) {
             town.join("seller", "seller");

@@ -228,7 +228,7 @@ class RunningGroupIT {
         "client key ../x, expected key NAME",
         "gateway --listen 0.0.0.0:7600, --insecure-remote",
         "gateway --allow mint, invalid --allow",
-        "gateway --as authority --allow enrol, invalid --allow"
+        "gateway --as authority --allow enroll, invalid --allow"
     })
     void mistakesAreExplainedWithoutAGroup(String line, String hint) {
         CommandRun run = run(line);

@@ -30,7 +30,7 @@ import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.console.WaitingWork;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.WaitingCases;
 import org.kingcobra.fusion.Drift;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -149,7 +149,7 @@ class ServiceMetersTest {
 
     @Test
     void arbitersThatHaveNeverRunCountOnlyOnceTheCourtIsUsed() {
-        town.client("authority").call(new Enrol(ConsoleTown.key("alice")));
+        town.client("authority").call(new Enroll(ConsoleTown.key("alice")));
         assertEquals(List.of(), subjects());
         town.join("seller", "seller");
         assertEquals(List.of("none,silent_arbiter,,named,alice 1.0"), subjects());
@@ -180,7 +180,7 @@ class ServiceMetersTest {
         town.openMarket();
         town.join("mallory", "alice");
         town.offer("mallory");
-        town.enrol("arbiter", true);
+        town.enroll("arbiter", true);
         town.cheatUntilAlarmed("mallory");
         String who = ",bonded," + ConsoleTown.key("mallory").abbreviated() + " 1.0";
         String alarm = "statistics,alarmed_member,poor goods" + who;

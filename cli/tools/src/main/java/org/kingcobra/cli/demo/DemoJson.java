@@ -31,13 +31,13 @@ final class DemoJson {
             long honestObservations,
             long named,
             List<StrategyResult> strategies,
-            List<OffenceJson> offences,
+            List<OffenseJson> offenses,
             CloudReport.Cases cases,
             List<RivalJson> rivals,
             List<String> story,
             List<InvariantJson> invariants) {}
 
-    private record OffenceJson(
+    private record OffenseJson(
             String name,
             String ground,
             long offenders,
@@ -70,7 +70,7 @@ final class DemoJson {
                 score.honestObservations(),
                 score.named(),
                 strategies,
-                Lists.transform(score.offences(), DemoJson::offence),
+                Lists.transform(score.offenses(), DemoJson::offense),
                 report.cases(),
                 report.rivalLosses().entrySet().stream()
                         .map(rival -> new RivalJson(rival.getKey(), rival.getValue()))
@@ -80,8 +80,8 @@ final class DemoJson {
         return JsonOutput.of(json) + "\n";
     }
 
-    private static OffenceJson offence(Scorecard.Row row) {
-        return new OffenceJson(
+    private static OffenseJson offense(Scorecard.Row row) {
+        return new OffenseJson(
                 row.name(),
                 DemoText.ground(row),
                 row.offenders(),

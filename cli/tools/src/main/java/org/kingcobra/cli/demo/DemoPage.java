@@ -22,7 +22,7 @@ import org.kingcobra.picture.FlowPicture;
 /** The console's page of a cloud, with the comparison with the true offenders, and the flow of all money. */
 final class DemoPage {
     private static final List<String> COLUMNS =
-            List.of("Offence", "Ground", "Offenders", "Caught", "Precision", "Recall", "Delay in rounds");
+            List.of("Offense", "Ground", "Offenders", "Caught", "Precision", "Recall", "Delay in rounds");
 
     private DemoPage() {}
 
@@ -34,7 +34,7 @@ final class DemoPage {
                         + population.seed() + ". " + DemoText.errors(population, report.score()),
                 Html.table(
                         COLUMNS,
-                        report.score().offences().stream().map(DemoPage::cells).toList()));
+                        report.score().offenses().stream().map(DemoPage::cells).toList()));
         return ConsolePage.html(
                 ConsoleSnapshot.read(cloud.reader(), cloud.names(), cloud.end()),
                 List.of(detection, flow(cloud)),

@@ -36,14 +36,14 @@ final class DemoText {
         lines.add(String.format(
                 Locale.ROOT,
                 ROW,
-                "offence",
+                "offense",
                 "ground",
                 "offenders",
                 "caught",
                 "precision",
                 "recall",
                 "delay in rounds"));
-        report.score().offences().forEach(row -> lines.add(row(row)));
+        report.score().offenses().forEach(row -> lines.add(row(row)));
         lines.add(errors(population, report.score()));
         lines.add(report.score().named() + " of " + population.corrupt() + " corrupt members are identified.");
         if (!strategies.isEmpty()) {

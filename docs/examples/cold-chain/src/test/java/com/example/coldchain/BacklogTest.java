@@ -17,7 +17,7 @@ import org.kingcobra.court.*;
 import org.kingcobra.fusion.service.*;
 import org.kingcobra.mac.*;
 
-/** Neither party may gain from a backlog, an outage, a failing listener or its own silence. */
+/** Neither litigant may gain from a backlog, an outage, a failing listener or its own silence. */
 class BacklogTest {
     record Flood() implements Command<Answer.Done> {}
     record Fill() implements Command<Answer.Done> {}

@@ -34,7 +34,7 @@ class ColdChainTest {
     private int runs;
 
     @SimTest
-    void everyShipmentPaysTheRightParty(Sim sim) {
+    void everyShipmentPaysTheRightLitigant(Sim sim) {
         sim.service(ColdChain::new)
                 .with(Ledger.mount(LedgerConfiguration.defaults(ServiceSim.operator().id(), 5 * FUNDS)))
                 .with(SimulatedSensors.between(-2, 6).withFaulty(1))

@@ -14,7 +14,7 @@ import org.kingcobra.court.client.*;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.*;
 
-/** Runs the service on four replicas in real time. Arbiters and parties follow their cases in the background. */
+/** Runs the service on four replicas in real time. Arbiters and litigants follow their cases in the background. */
 class RealGroupTest {
     private static List<Identity> keys(int count) {
         return Stream.generate(Identities::generate).limit(count).toList();

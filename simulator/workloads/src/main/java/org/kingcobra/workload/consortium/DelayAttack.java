@@ -39,7 +39,7 @@ import org.kingcobra.court.CourtCommands.AcceptSplit;
 import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.DecideCase;
 import org.kingcobra.court.CourtCommands.Dispute;
-import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.OfferSplit;
 import org.kingcobra.court.CourtRules;
@@ -213,7 +213,7 @@ final class DelayAttack {
 
     private void open() {
         group.advanceByClock(Duration.ofDays(1));
-        enrolArbiters();
+        enrollArbiters();
         demand(bank, new MintAmount(FUNDS, opponent.id()));
         demand(
                 bank,
@@ -227,7 +227,7 @@ final class DelayAttack {
         });
     }
 
-    private void enrolArbiters() {
+    private void enrollArbiters() {
         Judge honest = matter ->
                 matter.reply().orElse(matter.request()).toStringUtf8().equals(GOOD) ? Vote.REJECT : Vote.UPHOLD;
         Judge corrupt = matter -> honest.judge(matter) == Vote.UPHOLD ? Vote.REJECT : Vote.UPHOLD;
@@ -237,7 +237,7 @@ final class DelayAttack {
             boolean isCorrupt = i < Math.min(faulty, enrolled / 4);
             String party = isCorrupt ? CommerceWorkload.HOSTILE : random.pick(List.of(HONEST, NEUTRAL));
             Identity key = newKey(party);
-            demand(bank, new Enrol(key.id()));
+            demand(bank, new Enroll(key.id()));
             servedArbiters.add(key.id());
             if (isCorrupt) {
                 corruptArbiters.add(key);

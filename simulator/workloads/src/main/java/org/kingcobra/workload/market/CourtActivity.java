@@ -30,7 +30,7 @@ import org.kingcobra.workload.market.Participant.Role;
 /**
  * A member of the court. It runs the shipped {@link Arbiter} and {@link Litigant} when it hears that its turn is due, and
  * sometimes to repeat a turn that has failed. A corrupt arbiter votes wrongly, and tries to reveal a vote that it has not sealed.
- * Members also complain about each other at the {@link DisputingService}. Parties and the authority end some cases early.
+ * Members also complain about each other at the {@link DisputingService}. Litigants and the authority end some cases early.
  */
 final class CourtActivity extends Activity {
     private static final int ONE_IN_POLLS = 8;
@@ -105,19 +105,19 @@ final class CourtActivity extends Activity {
         if (number % 3 != 1 && open.phase() != CourtCase.Phase.WAITING) {
             return;
         }
-        List<ClientId> parties = List.of(open.matter().claimant(), open.matter().accused());
-        if (!parties.contains(role.id())) {
+        List<ClientId> litigants = List.of(open.matter().claimant(), open.matter().accused());
+        if (!litigants.contains(role.id())) {
             if (role.isFounder()) {
                 send(new DecideCase(number, random.pick(List.of(0, 100, random.pick(SPLIT_PERCENTS))), "too slow"));
             }
         } else if (random.below(4) == 0) {
             send(new Concede(number));
         } else {
-            // Both parties then accept, and the court must refuse the one that has made the offer.
+            // Both litigants then accept, and the court must refuse the one that has made the offer.
             AcceptSplit accept = new AcceptSplit(number, random.pick(SPLIT_PERCENTS), open.revealedVotes());
             role.expect(client.submit(new OfferSplit(number, accept.claimantPercent(), accept.revealedVotes()))
                     .thenRun(() ->
-                            parties.forEach(party -> role.mail(party).splits().add(accept))));
+                            litigants.forEach(litigant -> role.mail(litigant).splits().add(accept))));
         }
     }
 

@@ -234,7 +234,7 @@ final class CourtModel {
             }
             return;
         } else if (!verdict.suspends()) {
-            if (List.of(Matter.POOR_GOODS, Matter.DENIAL).contains(verdict.offence())) {
+            if (List.of(Matter.POOR_GOODS, Matter.DENIAL).contains(verdict.offense())) {
                 tally.count(Kind.ALARMS);
             }
             return;
@@ -282,7 +282,7 @@ final class CourtModel {
         boolean isWhole = decision.claimantPercent() == (decision.outcome().isForClaimant() ? WHOLE_PERCENT : 0);
         if (!hasGround(number, decision) || isWhole == (decision.outcome() == Outcome.SPLIT)) {
             miscounted("case " + number + " is " + decision.outcome() + " with " + decision.claimantPercent()
-                    + " % for the claimant, and neither a majority, its parties nor the authority have said so");
+                    + " % for the claimant, and neither a majority, its litigants nor the authority have said so");
         }
     }
 
@@ -292,7 +292,7 @@ final class CourtModel {
         int percent = decision.claimantPercent();
         boolean isOrdered = orderedPercents.getOrDefault(number, -1) == percent;
         boolean isAgreed = Stream.of(matter.claimant(), matter.accused())
-                .allMatch(party -> consents.contains(new Consent(number, party, percent)));
+                .allMatch(litigant -> consents.contains(new Consent(number, litigant, percent)));
         return switch (decision.outcome()) {
             case UPHELD -> hasMajority(decision, Vote.UPHOLD);
             case REJECTED -> hasMajority(decision, Vote.REJECT);
@@ -310,7 +310,7 @@ final class CourtModel {
                 .isPresent();
     }
 
-    /** A seller that gives up more than half has lost. So has a party that agrees to a split while it trails in the votes. */
+    /** A seller that gives up more than half has lost. So has a litigant that agrees to a split while it trails in the votes. */
     private static Outcome countsAs(Verdict.Decision decision) {
         if (decision.outcome() != Outcome.SPLIT) {
             return decision.outcome();
@@ -329,7 +329,7 @@ final class CourtModel {
         Set<ClientId> excluded = new TreeSet<>(List.of(matter.claimant(), matter.accused()));
         for (Ballot ballot : panel.ballots()) {
             if (!excluded.add(ballot.arbiter())) {
-                miscounted(ballot.arbiter() + " is a party to case " + number + ", or has two seats on its panel");
+                miscounted(ballot.arbiter() + " is a litigant in case " + number + ", or has two seats on its panel");
             }
             ballot.vote()
                     .filter(vote -> !openedSeals.contains(
@@ -459,7 +459,7 @@ final class CourtModel {
             }
         }
         int points = seller.integrity().scores().stream()
-                .filter(score -> score.offence().equals(Matter.POOR_GOODS))
+                .filter(score -> score.offense().equals(Matter.POOR_GOODS))
                 .mapToInt(MemberRecord.Score::points)
                 .sum();
         if (!possible.contains(points)) {

@@ -14,7 +14,7 @@ import org.kingcobra.workload.market.Participant.Role;
  * a rival that disputes everything, a corrupt arbiter and, in half of the groups, a double spender.
  */
 public final class CourtWorkload extends ActivityWorkload {
-    /** Two parties and a panel of two. An appeal needs eight clients. */
+    /** Two litigants and a panel of two. An appeal needs eight clients. */
     private static final int CLIENTS_MIN = 4;
 
     private static final int ONE_IN_CHEATS = 3;

@@ -77,7 +77,7 @@ public final class Sanctions {
         return !confirmations.getOrDefault(voter, active.get()).equals(keys) && isVoter(voter);
     }
 
-    /** On a voter's list: replace its earlier one. On the Q-th equal list: activate it. */
+    /** Records which convictions a replica confirms. Sanctions begin when a quorum confirms the same list. */
     public Reply confirm(ClientId voter, ByteString list) {
         if (!isVoter(voter)) {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);

@@ -21,12 +21,12 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.CourtCommands.Leave;
-import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.Verdict.Outcome;
 
-/** A user's service brings its own offences before the court. */
-class OffenceTest {
-    private static final Offence LITTERING = Offence.named("littering").withSuspension(Duration.ofDays(1));
+/** A user's service brings its own offenses before the court. */
+class OffenseTest {
+    private static final Offense LITTERING = Offense.named("littering").withSuspension(Duration.ofDays(1));
 
     record Watch(ClientId key, boolean isBad) implements Command<Standing> {}
 
@@ -46,7 +46,7 @@ class OffenceTest {
             service.action(
                     Catch.class,
                     (caught, call) -> LITTERING.prove(
-                            call, caught.key, caught.where, POOR, new Offence.Damage(call.client(), 7)));
+                            call, caught.key, caught.where, POOR, new Offense.Damage(call.client(), 7)));
             service.command(Suspect.class, (suspect, call) -> LITTERING.ask(call, suspect.key, suspect.question, POOR));
             service.on(Verdict.class, (verdict, call) -> heard.update(count -> count + 1));
             service.query(Heard.class, query -> heard.get());
@@ -54,8 +54,8 @@ class OffenceTest {
     }
 
     private final CourtFixture court = withRoll(9, 2, Services.mount(Park::new));
-    private final Party suspect = court.seller("suspect", 0);
-    private final Party warden = court.party("warden", 100);
+    private final Trader suspect = court.seller("suspect", 0);
+    private final Trader warden = court.trader("warden", 100);
 
     @AfterEach
     void theBooksAreRight() {
@@ -63,7 +63,7 @@ class OffenceTest {
     }
 
     @Test
-    void sixBadObservationsSuspendForTheTimeOfTheOffence() {
+    void sixBadObservationsSuspendForTheTimeOfTheOffense() {
         List<Standing> standings = Stream.generate(() -> warden.client.call(new Watch(suspect.key, true)))
                 .limit(6)
                 .toList();
@@ -108,21 +108,21 @@ class OffenceTest {
 
     @Test
     void clientCannotBringAChargeItself() {
-        assertRefused(CourtStatus.ONLY_FOR_SERVICES, warden.client, new Offence.Observe(LITTERING, suspect.key, true));
+        assertRefused(CourtStatus.ONLY_FOR_SERVICES, warden.client, new Offense.Observe(LITTERING, suspect.key, true));
         assertRefused(
                 CourtStatus.ONLY_FOR_SERVICES,
                 warden.client,
-                new Offence.Prove(LITTERING, suspect.key, "trust me", POOR, Optional.empty()));
+                new Offense.Prove(LITTERING, suspect.key, "trust me", POOR, Optional.empty()));
         assertRefused(
                 CourtStatus.ONLY_FOR_SERVICES,
                 warden.client,
-                new Offence.Ask(
+                new Offense.Ask(
                         "littering",
                         suspect.key,
                         "Well?",
                         POOR,
                         Duration.ZERO,
                         /* allowsSplit= */ false,
-                        Offence.About.NO_MONEY));
+                        Offense.About.NO_MONEY));
     }
 }

@@ -22,17 +22,17 @@ import org.kingcobra.mac.EscrowId;
  * clients. For a question that only arbiters can answer, use {@link Disputes}.
  *
  * <pre>{@code
- * static final Offence HOARDING = Offence.named("hoarding");
+ * static final Offense HOARDING = Offense.named("hoarding");
  * service.timer(Expired.class, (expired, call) -> HOARDING.observe(call, expired.client(), true));
  * }</pre>
  *
- * <p>If the group has no court, reporting an offence refuses the current command with
+ * <p>If the group has no court, reporting an offense refuses the current command with
  * {@link CoreStatus#UNKNOWN_REQUEST}.
  *
  * @param test the statistical test that accumulates the observations about each client
  * @param suspension how long a client is suspended after a proof or an alarm; at most a year
  */
-public record Offence(String name, Cusum test, Duration suspension) {
+public record Offense(String name, Cusum test, Duration suspension) {
     /** The threshold of the default test: at most one false alarm in about a million observations. */
     static final int THRESHOLD_BITS = 20;
 
@@ -48,8 +48,8 @@ public record Offence(String name, Cusum test, Duration suspension) {
      * @throws IllegalArgumentException if the name is blank, reserved or too long, or the suspension is not from a millisecond to
      *     a year
      */
-    public Offence {
-        CourtLimits.checkName("the name of an offence", name);
+    public Offense {
+        CourtLimits.checkName("the name of an offense", name);
         checkArgument(
                 !Verdict.isOfTrackRecord(name), "the court's track records use the name %s: choose another", name);
         checkArgument(
@@ -58,22 +58,22 @@ public record Offence(String name, Cusum test, Duration suspension) {
                 suspension);
     }
 
-    /** An offence that an honest key seems to commit in at most 2 % of its observations. Six in a row suspend for 30 days. */
-    public static Offence named(String name) {
-        return new Offence(name, DEFAULT_TEST, CourtRules.SUSPENSION);
+    /** An offense that an honest key seems to commit in at most 2 % of its observations. Six in a row suspend for 30 days. */
+    public static Offense named(String name) {
+        return new Offense(name, DEFAULT_TEST, CourtRules.SUSPENSION);
     }
 
     /**
-     * The same offence with another test. Its p0 must bound the probability of a bad observation for an honest key,
+     * The same offense with another test. Its p0 must bound the probability of a bad observation for an honest key,
      * given any history.
      */
-    public Offence withTest(Cusum other) {
-        return new Offence(name, other, suspension);
+    public Offense withTest(Cusum other) {
+        return new Offense(name, other, suspension);
     }
 
-    /** The same offence with another length of suspension, from a millisecond to a year. */
-    public Offence withSuspension(Duration other) {
-        return new Offence(name, test, other);
+    /** The same offense with another length of suspension, from a millisecond to a year. */
+    public Offense withSuspension(Duration other) {
+        return new Offense(name, test, other);
     }
 
     /** Adds one observation to the key's score. Report the good ones too, in the order in which they happened. */
@@ -100,7 +100,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
      * Opens a dispute as {@link Disputes#open} does, for a service that needs no handler for the verdict. The command's
      * client is the claimant. The verdict is no observation, and suspends nobody.
      *
-     * @param question at most 512 characters. An arbiter upholds it if the key has committed the offence
+     * @param question at most 512 characters. An arbiter upholds it if the key has committed the offense
      * @param evidence at most {@link CourtLimits#EVIDENCE_BYTES}
      * @return the number of the case and of its verdict
      */
@@ -109,7 +109,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
                 new Ask(name, key, question, evidence, Duration.ZERO, /* allowsSplit= */ false, About.NO_MONEY));
     }
 
-    /** The loss that a proven offence has caused its victim, in the {@linkplain CourtRules#asset court's asset}. A victim that the group does not know gets nothing. */
+    /** The loss that a proven offense has caused its victim, in the {@linkplain CourtRules#asset court's asset}. A victim that the group does not know gets nothing. */
     public record Damage(ClientId victim, long amount) {
         /**
          * Checks the values.
@@ -121,9 +121,9 @@ public record Offence(String name, Cusum test, Duration suspension) {
         }
     }
 
-    record Observe(Offence offence, ClientId key, boolean isBad) implements Command<Done> {}
+    record Observe(Offense offense, ClientId key, boolean isBad) implements Command<Done> {}
 
-    record Prove(Offence offence, ClientId key, String subject, ByteString evidence, Optional<Damage> damage)
+    record Prove(Offense offense, ClientId key, String subject, ByteString evidence, Optional<Damage> damage)
             implements Command<Done> {
         Prove {
             CourtLimits.checkText("a subject", subject);
@@ -131,7 +131,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
     }
 
     record Ask(
-            String offence,
+            String offense,
             ClientId accused,
             String question,
             ByteString evidence,
