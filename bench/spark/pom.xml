@@ -9,7 +9,7 @@
     <artifactId>flow-spark</artifactId>
     <version>0.1.0</version>
     <name>KingCobra :: flow-spark</name>
-    <description>An Apache Spark job over exported hops: docs/how-to/analyse-money.md.</description>
+    <description>An Apache Spark job over exported hops: docs/how-to/analyze-payments.md.</description>
 
     <properties>
         <maven.compiler.release>17</maven.compiler.release>

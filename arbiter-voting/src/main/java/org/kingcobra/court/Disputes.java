@@ -51,7 +51,7 @@ import org.kingcobra.mac.Money;
  * a {@link SplitHandler}. A verdict changes neither litigant's score or standing.
  *
  * <p>The court does not know your records. Check that the client may dispute one before you call {@link #open}. See
- * docs/how-to/arbitrate.md.
+ * docs/how-to/use-the-market.md#open-disputes-from-your-own-service.
  *
  * <p>This class is not thread-safe. Use it only in the service's handlers.
  *

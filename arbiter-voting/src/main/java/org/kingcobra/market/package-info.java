@@ -7,7 +7,7 @@
  *
  * <p>Clients start with {@link org.kingcobra.market.typed.TypedMarket} to trade Java records, or with
  * {@link MarketClient} to trade raw bytes. Replicas mount {@link MarketService}, which is deterministic: it uses no
- * local clock, threads, randomness or files. See {@code docs/how-to/sell-a-service.md}.
+ * local clock, threads, randomness or files. See {@code docs/how-to/use-the-market.md}.
  */
 @NullMarked
 @Namespace("market")

@@ -154,6 +154,9 @@ class PanelTest {
                     100.0 * wrong / draws / items.size()));
         }
         assertEquals("| 31 | 6 % | 24 % |", table.get(2));
-        assertTrue(Files.readAllLines(Path.of("../docs/explanation/court.md")).containsAll(table), table::toString);
+        assertTrue(
+                Files.readAllLines(Path.of("../docs/internals/court-statistics.md"))
+                        .containsAll(table),
+                table::toString);
     }
 }

@@ -205,7 +205,10 @@ class TrackRecordTest {
     }
 
     private static void assertDocumented(String text) throws IOException {
-        assertTrue(Files.readString(Path.of("../docs/explanation/court.md")).contains(text), text);
+        assertTrue(
+                Files.readString(Path.of("../docs/internals/court-statistics.md"))
+                        .contains(text),
+                text);
     }
 
     /** The added voter changes some verdicts. Each real voter that is named is right in under 60 % of its votes. */

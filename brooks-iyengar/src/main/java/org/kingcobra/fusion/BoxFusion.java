@@ -17,7 +17,6 @@ import org.kingcobra.fusion.BoxFusion.BoxResult.TooFewReadings;
  *
  * <p>Each of N sensors reports a {@link Box}, and at most tau sensors may be faulty. A point can be the true value (it
  * <i>qualifies</i>) if at least N - tau boxes contain it. A sensor that reports no box counts as one of the tau faults.
- * See {@code docs/explanation/fusion.md}, section 5.
  */
 public final class BoxFusion {
     private BoxFusion() {}

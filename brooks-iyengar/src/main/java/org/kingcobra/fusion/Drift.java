@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * stands out among those of its peers for many rounds. The yardstick is the median absolute deviation of the offsets
  * (Hampel, 1974), so healthy sensors may differ by any amount.
  *
- * <p>Drift is a maintenance hint, and is never punished. See {@code docs/explanation/fusion.md}, section 8.5.
+ * <p>Drift is a maintenance hint, and is never punished. See {@code docs/internals/fusion-derivations.md#the-test-for-drift}.
  *
  * @param offsetMicros the typical offset in millionths of a half-width; negative if the sensor reads low
  * @param rounds how many rounds the estimate rests on, up to {@link #MEMORY_ROUNDS}

@@ -8,7 +8,7 @@ import org.kingcobra.bft.model.Rational;
  *
  * <p>Use {@link #BOUNDS_MIDPOINT} if a machine acts on the value. Faulty sensors cannot make its error larger than the
  * error that a correct sensor is allowed. {@link #errorMax} returns the worst-case error of each estimator. A sensor is
- * never accused because of its distance from an estimate ({@code docs/explanation/fusion.md}, section 4.4).
+ * never accused because of its distance from an estimate ({@code docs/explanation/fusion.md#the-estimate}).
  */
 @API(status = API.Status.STABLE)
 public enum Estimator {
@@ -28,14 +28,15 @@ public enum Estimator {
      */
     FTI_MIDPOINT,
     /**
-     * The median of the readings' midpoints, and the default of channels. It lies between the lowest and the highest
-     * honest reading, apart from rounding to the channel's unit. It may lie outside the bounds.
+     * The median of the readings' midpoints, or the nearer bound if that median lies outside the bounds. This is the
+     * default of channels. It lies between the lowest and the highest honest reading, apart from rounding to the
+     * channel's unit.
      */
     MEDIAN;
 
     /**
      * How far the exact estimate can be from the true value while at most tau sensors are faulty or missing, in
-     * half-widths of the widest honest reading. The bound is proven and tight (docs/explanation/fusion.md, section 4.4).
+     * half-widths of the widest honest reading. The bound is proven and tight (docs/internals/fusion-derivations.md#proofs).
      *
      * @param parameters the number of sensors and tau
      * @return the bound, as a multiple of that half-width

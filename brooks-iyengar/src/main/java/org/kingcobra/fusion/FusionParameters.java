@@ -5,7 +5,7 @@ package org.kingcobra.fusion;
  * value of tau is independent of f, the number of faulty replicas that a group tolerates.
  *
  * <p>A majority of the sensors must be correct: {@code 2 * tau < sensors}. Otherwise faulty sensors could move the
- * fused interval outside all correct intervals ({@code docs/explanation/fusion.md}, section 4).
+ * fused interval outside all correct intervals ({@code docs/internals/fusion-derivations.md#proofs}).
  */
 public record FusionParameters(int sensors, int tau) {
     /** The most sensors of one channel, which keeps every weight and denominator well within a {@code long}. */

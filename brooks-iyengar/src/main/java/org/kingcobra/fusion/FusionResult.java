@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public sealed interface FusionResult {
-    /** The name of each kind of result, in the order in which they are tested (docs/explanation/fusion.md, section 7). */
+    /** The name of each kind of result, in the order in which they are tested (docs/explanation/fusion.md#outcomes-and-evidence). */
     enum Outcome {
         /** More than tau sensors did not report. */
         TOO_FEW_READINGS,

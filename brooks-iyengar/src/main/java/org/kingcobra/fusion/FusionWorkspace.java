@@ -186,11 +186,15 @@ public final class FusionWorkspace {
         setMedian(lowerValue, lowWork[upper], present);
     }
 
-    /** Sets the median from the one or two middle values of lo + hi, each of which is twice a midpoint. */
+    /**
+     * Sets the median from the one or two middle values of lo + hi, each of which is twice a midpoint. The true value
+     * lies within the bounds, so a median outside them moves to the nearer one.
+     */
     private void setMedian(long lowerSum, long upperSum, int present) {
         boolean odd = present % 2 == 1;
-        medianNumerator = odd ? upperSum : lowerSum + upperSum;
         medianDenominator = odd ? 2 : 4;
+        long median = odd ? upperSum : lowerSum + upperSum;
+        medianNumerator = Math.max(medianDenominator * boundLo(), Math.min(medianDenominator * boundHi(), median));
     }
 
     /** The lowest qualifying point. */

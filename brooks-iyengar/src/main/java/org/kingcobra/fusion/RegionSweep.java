@@ -15,7 +15,7 @@ import org.kingcobra.fusion.FusionResult.Region;
  *
  * <p>Only the {@code slack + 1} largest lower endpoints and the {@code slack + 1} smallest upper endpoints therefore
  * matter. All qualifying points lie in the range {@code F}, from the smallest of those lower endpoints to the largest
- * of those upper endpoints. See {@code docs/explanation/fusion.md}, section 4.1.
+ * of those upper endpoints. See {@code docs/internals/fusion-derivations.md#proofs}.
  */
 final class RegionSweep {
     private final long[] los;

@@ -2,7 +2,7 @@ package org.kingcobra.fusion;
 
 import org.apiguardian.api.API;
 
-/** The classes of evidence against a sensor, strongest first (docs/explanation/fusion.md, section 7). */
+/** The classes of evidence against a sensor, strongest first (docs/explanation/fusion.md#outcomes-and-evidence). */
 @API(status = API.Status.STABLE)
 public enum SensorFault {
     /** Two different signed readings for one round: a proof for any tau. */

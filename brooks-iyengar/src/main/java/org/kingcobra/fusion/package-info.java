@@ -5,7 +5,7 @@
  * faulty, the true value lies where at least N - tau intervals overlap. Start with {@link BrooksIyengar}, whose
  * {@link FusionResult} contains guaranteed bounds on the true value, a point estimate and evidence against faulty
  * sensors. {@link FusionParameters} specifies N and tau, and {@link BoxFusion} handles several dimensions.
- * {@code docs/explanation/fusion.md} derives the guarantees.
+ * {@code docs/internals/fusion-derivations.md} derives the guarantees.
  *
  * <p>Values are fixed-point {@code long}s, so every machine computes the same result. The package requires only
  * {@code java.base} and {@link org.kingcobra.bft.model.Rational}, and uses no clocks, threads, randomness or files. Its

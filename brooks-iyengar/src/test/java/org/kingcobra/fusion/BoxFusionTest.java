@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.fusion.BoxFusion.BoxResult;
 import org.kingcobra.fusion.BoxFusion.BoxResult.Tightness;
 
-/** The boxes of docs/explanation/fusion.md, section 5, and the inputs that are refused. */
+/** The fusion of boxes, and the inputs that are refused. */
 class BoxFusionTest {
     private static final FusionParameters THREE = new FusionParameters(3, 1);
 

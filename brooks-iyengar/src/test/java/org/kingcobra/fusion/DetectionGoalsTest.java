@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.testing.ShareOfTries;
 
-/** The goals of docs/explanation/fusion.md, section 8.2, seeded: noise of one sigma cut off at three, intervals of three sigma, truth 0. */
+/** The goals of docs/internals/fusion-derivations.md#detection-goals, seeded: noise of one sigma cut off at three, intervals of three sigma, truth 0. */
 class DetectionGoalsTest {
     private static final long SIGMA = 1_000_000;
 
@@ -199,7 +199,7 @@ class DetectionGoalsTest {
         assertTrue(found.honest() <= 0.005, found.toString());
     }
 
-    // docs/explanation/fusion.md, section 8.1, last table: the published estimator is the worst of all under a
+    // The published estimator is the worst of all under a
     // colluding bias of four sigma
     @Test
     void colludingFaultySensorsHurtThePublishedEstimatorMost() {

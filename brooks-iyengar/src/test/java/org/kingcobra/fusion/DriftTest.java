@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.testing.ShareOfTries;
 
-/** The test for a lasting offset of docs/explanation/fusion.md, section 8.5. */
+/** The test for a lasting offset of docs/internals/fusion-derivations.md#the-test-for-drift. */
 class DriftTest {
     private static final int HALF_WIDTH = 1_000;
 

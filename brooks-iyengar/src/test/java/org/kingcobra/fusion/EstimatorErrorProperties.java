@@ -18,7 +18,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.Samples.Witnesses;
 
-/** How far an estimate can be from the truth, which is 0 here: {@link Estimator#errorMax} (docs/explanation/fusion.md, section 4.4). */
+/** How far an estimate can be from the truth, which is 0 here: {@link Estimator#errorMax} (docs/internals/fusion-derivations.md#proofs). */
 class EstimatorErrorProperties {
     /** Half of an honest reading's width in the rounds that are built to be bad. */
     private static final long HALF_WIDTH = 1_000_000;

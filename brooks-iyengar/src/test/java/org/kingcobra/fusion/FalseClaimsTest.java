@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
-/** Claims that look true, each with the round that refutes it (docs/explanation/fusion.md, section 12), so that nobody builds on them. */
+/** Claims that look true, each with the round that refutes it, so that nobody builds on them. */
 class FalseClaimsTest {
     @Test
     void theEstimateNeedNotLieInAnyRegion() {

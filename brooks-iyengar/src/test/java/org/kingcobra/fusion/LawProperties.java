@@ -21,7 +21,7 @@ import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Region;
 import org.kingcobra.fusion.Samples.Sample;
 
-/** The laws of any round, with any faulty sensors. The numbers are those of docs/explanation/fusion.md, section 12. */
+/** The laws of any round, with any faulty sensors. The numbers are those of docs/internals/fusion-derivations.md#properties. */
 class LawProperties {
     @Provide
     Arbitrary<Sample> samples() {
@@ -204,7 +204,8 @@ class LawProperties {
         Assume.that(sample.fuses());
         FusionResult.Fused result = sample.fused();
         assertTrue(result.bounds().contains(result.estimate().value()));
-        for (Estimator with : List.of(BI_MIDPOINT, Estimator.LENGTH_WEIGHTED, Estimator.BOUNDS_MIDPOINT)) {
+        for (Estimator with :
+                List.of(BI_MIDPOINT, Estimator.LENGTH_WEIGHTED, Estimator.BOUNDS_MIDPOINT, Estimator.MEDIAN)) {
             Rational estimate = exact(sample.readings(), sample.tau(), with);
             assertTrue(estimate.compareTo(Rational.of(result.bounds().lo())) >= 0);
             assertTrue(estimate.compareTo(Rational.of(result.bounds().hi())) <= 0);

@@ -3,6 +3,7 @@ package org.kingcobra.fusion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Comparators;
 import java.util.List;
 import java.util.Optional;
 import net.jqwik.api.Arbitraries;
@@ -133,8 +134,12 @@ class OracleProperties {
             case FTI_MIDPOINT ->
                 middle(RelatedAlgorithms.faultTolerantInterval(sample.readings(), sample.tau())
                         .orElseThrow());
-            case MEDIAN -> NaiveOracle.median(sample.readings());
+            case MEDIAN -> within(sample.fused().bounds(), NaiveOracle.median(sample.readings()));
         };
+    }
+
+    private static Rational within(Interval bounds, Rational value) {
+        return Comparators.max(Rational.of(bounds.lo()), Comparators.min(Rational.of(bounds.hi()), value));
     }
 
     private static Rational middle(Interval interval) {

@@ -23,7 +23,7 @@ import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 
-/** One test for each outcome, in order of precedence, then the fail states of docs/explanation/fusion.md, section 11.5. */
+/** One test for each outcome, in order of precedence, then the edge cases. */
 class OutcomesTest {
     @Test
     void silenceOfMoreThanTauIsTooFewReadingsAndAccusesNobody() {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.kingcobra.bft.model.Rational;
 
-/** The algorithms that docs/explanation/fusion.md compares with ours. The tests check its claims about them. */
+/** The algorithms that docs/internals/fusion-derivations.md compares with ours. The tests check its claims about them. */
 final class RelatedAlgorithms {
     private RelatedAlgorithms() {}
 

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Marzullo's algorithm, provided for comparison with Brooks-Iyengar on the same readings. With faulty sensors, its
- * result may exclude the true value ({@code docs/explanation/fusion.md}, section 2). The library therefore bases no
+ * result may exclude the true value ({@code docs/internals/fusion-derivations.md#related-algorithms}). The library therefore bases no
  * decision on it.
  */
 final class ScalarAlgorithms {

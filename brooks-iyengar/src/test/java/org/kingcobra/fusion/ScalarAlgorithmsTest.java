@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.ScalarAlgorithms.Overlap;
 
-/** The tables of docs/explanation/fusion.md, section 6 for the related algorithms. */
+/** The related algorithms on the rounds of {@link WorkedExamplesTest}. */
 class ScalarAlgorithmsTest {
     private static final List<Rational> E1 = decimals("4.7", "1.6", "3.0", "1.8", "3.0");
     private static final List<Rational> E3 = decimals("4.7", "1.6", "3.0", "1.8", "2.5");

@@ -18,7 +18,7 @@ import net.jqwik.api.constraints.LongRange;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.Samples.Sample;
 
-/** P14 and P22 of docs/explanation/fusion.md, section 12, and the related algorithms against their definitions. */
+/** P14 and P22 of docs/internals/fusion-derivations.md#properties, and the related algorithms against their definitions. */
 class ScalarProperties {
     /** The inputs of two processes: the same honest values, and different faulty ones. */
     record Inputs(List<Rational> honest, List<Rational> faultyToOne, List<Rational> faultyToOther) {

@@ -20,7 +20,7 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Samples.Sample;
 import org.kingcobra.fusion.Samples.Witnesses;
 
-/** The guarantees while at most tau sensors miss the true value 0 (docs/explanation/fusion.md, section 12), and those that remain beyond tau. */
+/** The guarantees while at most tau sensors miss the true value 0 (docs/internals/fusion-derivations.md#properties), and those that remain beyond tau. */
 class TruthProperties {
     /** The views of two processors: the same honest sensors, and faulty ones that send each another reading. */
     record Views(Witnesses first, Witnesses second) {}
@@ -84,6 +84,17 @@ class TruthProperties {
                 .sorted(Comparator.reverseOrder())
                 .toList();
         assertTrue(witnesses.sample().fused().bounds().width() <= widths.get(sensors - 3 * witnesses.tau() - 1));
+    }
+
+    // P5
+    @Property
+    void theMedianLiesBetweenTheHonestReadings(@ForAll("faithful") Witnesses witnesses) {
+        Rational estimate = Notation.exact(witnesses.sample().readings(), witnesses.tau(), Estimator.MEDIAN);
+        List<Rational> honest = witnesses.honest().stream()
+                .map(reading -> Rational.of(reading.lo() + reading.hi(), 2))
+                .toList();
+        assertTrue(honest.stream().anyMatch(reading -> reading.compareTo(estimate) <= 0));
+        assertTrue(honest.stream().anyMatch(reading -> reading.compareTo(estimate) >= 0));
     }
 
     // P9

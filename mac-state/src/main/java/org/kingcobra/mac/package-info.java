@@ -13,7 +13,7 @@
  *   <li>Replicas mount {@link Ledger} with a {@link LedgerConfiguration}.
  * </ul>
  *
- * <p>The service is deterministic, and every command is atomic. {@link MacClient} is thread-safe. See {@code docs/how-to/take-payments.md} for usage, and
+ * <p>The service is deterministic, and every command is atomic. {@link MacClient} is thread-safe. See {@code docs/how-to/use-the-ledger.md#accept-payments} for usage, and
  * {@code docs/explanation/ledger.md} for the design.
  */
 @NullMarked

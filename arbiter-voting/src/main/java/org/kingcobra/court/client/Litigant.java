@@ -180,7 +180,8 @@ public final class Litigant {
      * @return the answer, or a refusal with a {@code CourtStatus}
      */
     public CompletableFuture<Answer<Done>> proceed(long caseNumber) {
-        // Replicas can read a refused command too, so a nonce that is sent too early would let the other litigant choose
+        // Replicas can read a refused command too, so a nonce that is sent too early would let the other litigant
+        // choose
         // the panel.
         return withCase(caseNumber, open -> {
             if (open.phase() != CourtCase.Phase.NONCE && open.phase() != CourtCase.Phase.ACCUSED_NONCE) {

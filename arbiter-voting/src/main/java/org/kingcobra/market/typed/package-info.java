@@ -5,7 +5,7 @@
  * {@link TypedMarket}, which places orders and serves them with a handler. It is asynchronous and thread-safe.
  *
  * <p>This code runs in client processes, so a seller's handler need not be deterministic. See
- * {@code docs/how-to/sell-a-service.md}.
+ * {@code docs/how-to/use-the-market.md}.
  */
 @NullMarked
 package org.kingcobra.market.typed;

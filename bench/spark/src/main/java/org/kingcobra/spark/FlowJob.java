@@ -19,7 +19,7 @@ import scala.reflect.ClassTag;
 
 /**
  * Computes flow sums, components, trail gaps and the tax audit from the hops of {@code kingcobra analyse export}. No table is
- * collected on the driver. docs/how-to/analyse-money.md describes the arguments and the output.
+ * collected on the driver. docs/how-to/analyze-payments.md describes the arguments and the output.
  */
 public final class FlowJob {
     private static final String ASSET = "spark.kingcobra.asset";

@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Rational;
  * <p>While at most tau sensors are faulty, an interval that contains the true value never misses. Suppose that a sensor
  * misses with a probability of at most 0.27 %, regardless of earlier rounds. The probability of a false alarm within n
  * rounds is then at most n / 2^20. Real misses are correlated, so intervals must be wide enough to cover the
- * differences between the sensors' locations. See {@code docs/explanation/fusion.md}, section 8.
+ * differences between the sensors' locations. See {@code docs/internals/fusion-derivations.md#the-alarm}.
  *
  * @param score in sixteenths of a bit, from 0 to {@link Cusum#scoreMax()}
  * @param isAlarmed whether the score has reached {@link Cusum#alarmScore()} and has not been 0 since

@@ -12,7 +12,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  * for the same round.
  *
  * <p>Submitting two readings to the group is not equivocation, because the group refuses the second and nobody is
- * deceived. See {@code docs/explanation/fusion.md}, section 7, class 1.
+ * deceived. See {@code docs/explanation/fusion.md#sensors-that-equivocate}.
  *
  * <p>Anyone can verify the signature on the receiver's reading offline. The submitted reading and the client of the
  * signing key are attested only by the group, so trust a proof only if it comes from {@link FusionService}.

@@ -9,8 +9,7 @@ import org.apiguardian.api.API;
  * <p>While at most tau sensors are faulty, the true value lies from {@code lower} to {@code upper}. Base a sanction on the
  * bounds: if {@code lower} exceeds a limit, so does the true value. The estimate can exceed it by error alone.
  *
- * @param estimate the point estimate of the channel's estimator. The default, the median reading, can lie outside the
- *     bounds if the readings barely overlap
+ * @param estimate the point estimate of the channel's estimator
  * @param lower the least value that the truth can have
  * @param upper the greatest value that the truth can have
  */

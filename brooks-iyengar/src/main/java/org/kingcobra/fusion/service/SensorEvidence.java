@@ -9,7 +9,7 @@ import org.kingcobra.bft.service.EvidenceClass;
  * @param bytes an encoded {@link EquivocationProof} or {@link ContractEvidence}, as the kind says
  */
 public record SensorEvidence(AccusationKind kind, long round, ByteString bytes) {
-    /** The offense of a sensor, with the strength of its evidence (docs/explanation/fusion.md, section 7). There are no other offenses. */
+    /** The offense of a sensor, with the strength of its evidence (docs/explanation/fusion.md#outcomes-and-evidence). There are no other offenses. */
     public enum AccusationKind {
         /**
          * The sensor signed one reading to a receiver and submitted another to the group: {@link EquivocationProof}.

@@ -10,7 +10,7 @@ import static org.kingcobra.fusion.service.ContractScore.TEST;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Cusum;
 
-/** The contract test of docs/explanation/fusion.md, section 8, step by step. */
+/** The contract test of docs/internals/fusion-derivations.md#the-alarm, step by step. */
 class ContractScoreTest {
     @Test
     void theConstantsAreTheDocumentedOnes() {

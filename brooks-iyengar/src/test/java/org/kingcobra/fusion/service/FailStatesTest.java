@@ -121,8 +121,8 @@ class FailStatesTest {
 
     @Test
     void moreThanTauFaultySensorsNeverCrashAReplica() {
-        // docs/explanation/fusion.md, section 8.2 g; G10: two faulty sensors collude and frame the honest one, which is
-        // why class 3 is no proof
+        // Two faulty sensors collude and frame the honest one, which is
+        // why an accusation is no proof
         FusionRig rig = FusionRig.of(3, 1);
         rig.submitAll(0, interval(0, 2), interval(3, 5), interval(4, 6));
         Fused fused = (Fused) rig.closed(0);

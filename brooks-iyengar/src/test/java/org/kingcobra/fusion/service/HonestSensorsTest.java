@@ -188,7 +188,7 @@ class HonestSensorsTest {
         assertEquals(Set.of(), drifted, "the rooms differ, but none stands out");
     }
 
-    /** Each row of the table in docs/explanation/fusion.md, section 9: the half-width, then the rounds that fuse, and the alarmed sensors. */
+    /** Each row of the table in docs/internals/fusion-derivations.md#the-alarm: the half-width, then the rounds that fuse, and the alarmed sensors. */
     @ParameterizedTest
     @ValueSource(strings = {"0.5", "2", "3.55", "5", "6", "6.6", "6.65"})
     @Tag("full")
@@ -208,7 +208,10 @@ class HonestSensorsTest {
                 .count();
         assertEquals(alone, inChannel);
         String row = "| " + halfWidth + " | " + inChannel + " | " + alarmed + " |";
-        assertTrue(Files.readAllLines(Path.of("../docs/explanation/fusion.md")).contains(row), row);
+        assertTrue(
+                Files.readAllLines(Path.of("../docs/internals/fusion-derivations.md"))
+                        .contains(row),
+                row);
     }
 
     private static void replay(List<Map<Integer, Interval>> rounds, FusionRig rig) {

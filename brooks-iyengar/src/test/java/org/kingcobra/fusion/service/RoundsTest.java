@@ -52,7 +52,7 @@ class RoundsTest {
     @Test
     void theFiveProcessorsFuseAsInTheWorkedExample() {
         FusionRig rig = FusionRig.of(5, 1);
-        // E1 of docs/explanation/fusion.md, section 6, in tenths: 683/260 = 2.6269 rounds to 26
+        // E1 of WorkedExamplesTest, in tenths: 683/260 = 2.6269 rounds to 26
         rig.submitAll(0, interval(27, 67), interval(0, 32), interval(15, 45), interval(8, 28), interval(14, 46));
         Fused fused = (Fused) rig.closed(0);
         assertEquals(new Interval(15, 32), fused.bounds());

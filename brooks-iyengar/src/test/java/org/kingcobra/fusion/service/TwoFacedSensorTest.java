@@ -25,7 +25,7 @@ import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.SensorReport;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
-/** The five processors of docs/explanation/fusion.md, section 6: S5 sends each receiver another reading. Readings are in tenths. */
+/** The five processors of Brooks and Iyengar (1996): S5 sends each receiver another reading. Readings are in tenths. */
 class TwoFacedSensorTest {
     private static final long[][] HONEST = {
         interval(27, 67), interval(0, 32), interval(15, 45), interval(8, 28),

@@ -79,14 +79,28 @@ class ValuesTest {
     @Test
     void theDefaultEstimateLiesBetweenTheHonestReadings() {
         create(rules(3, 1, "22"));
-        assertEquals(new BigDecimal("519.0"), round("519", "519", "520").value().orElseThrow().estimate());
-        assertEquals(new BigDecimal("519.0"), round("480", "519", "520").value().orElseThrow().estimate());
+        assertEquals(
+                new BigDecimal("519"),
+                round("519", "519", "520").value().orElseThrow().estimate());
+        assertEquals(
+                new BigDecimal("519"),
+                round("480", "519", "520").value().orElseThrow().estimate());
+    }
+
+    @Test
+    void theDefaultEstimateStaysWithinTheBounds() {
+        create(rules(4, 1, "1"));
+        assertEquals(
+                new FusedValue(BigDecimal.ONE, new BigDecimal("0.9"), BigDecimal.ONE),
+                round("0", "1.9", "1.9", "10").value().orElseThrow());
     }
 
     @Test
     void thePublishedEstimatorCanBeSelected() {
         create(rules(3, 1, "22").with(Estimator.BI_MIDPOINT));
-        assertEquals(new BigDecimal("510.7"), round("519", "519", "520").value().orElseThrow().estimate());
+        assertEquals(
+                new BigDecimal("510.7"),
+                round("519", "519", "520").value().orElseThrow().estimate());
     }
 
     @Test
@@ -135,7 +149,11 @@ class ValuesTest {
                         .from(7));
         assertEquals(
                 all,
-                plain.from(7).with(hourly).with(Estimator.BI_MIDPOINT).with(limits).with(half));
+                plain.from(7)
+                        .with(hourly)
+                        .with(Estimator.BI_MIDPOINT)
+                        .with(limits)
+                        .with(half));
         assertEquals(all, all.withValidRange(new BigDecimal("0.09"), new BigDecimal("9.91")), "it rounds outwards");
     }
 

@@ -95,7 +95,7 @@ class ArbitrationIT {
 
     @Test
     void groupOfInitSettlesADisputeAsThePageSays() throws Exception {
-        String page = Files.readString(Path.of("../../docs/how-to/arbitrate.md"));
+        String page = Files.readString(Path.of("../../docs/how-to/use-the-market.md"));
         Path judge = Files.writeString(folder.resolve("judge.sh"), page.replaceAll("(?s).*```sh\n(.*?)```.*", "$1"));
         assertTrue(judge.toFile().setExecutable(true));
 

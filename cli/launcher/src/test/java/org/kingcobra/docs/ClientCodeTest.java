@@ -225,16 +225,19 @@ class ClientCodeTest {
 
     /** The Java blocks of the page must be the marked parts of the test's source. */
     static void assertGuideShowsCode(String page, Class<?> test) throws IOException {
-        assertEquals(
-                blocks(
-                        "src/test/java/" + test.getName().replace('.', '/') + ".java",
-                        "(?ms)^ +// guide\n(.*?)\n +// end$"),
-                blocks("../../" + page, "(?ms)^```java\n(.*?)\n```$"));
+        assertShowsCode(Files.readString(Path.of("../..", page)), test);
     }
 
-    private static List<String> blocks(String file, String regex) throws IOException {
+    static void assertShowsCode(String markdown, Class<?> test) throws IOException {
+        Path source = Path.of("src/test/java/" + test.getName().replace('.', '/') + ".java");
+        assertEquals(
+                blocks(Files.readString(source), "(?ms)^ +// guide\n(.*?)\n +// end$"),
+                blocks(markdown, "(?ms)^```java\n(.*?)\n```$"));
+    }
+
+    private static List<String> blocks(String text, String regex) {
         return Pattern.compile(regex)
-                .matcher(Files.readString(Path.of(file)))
+                .matcher(text)
                 .results()
                 .map(block -> block.group(1).stripIndent())
                 .toList();

@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Lists;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ import org.kingcobra.testing.LoopbackGroup;
 
 /** Follows the page for support clerks in a shell. The party's one replica runs in this process. */
 class ExplainAChargeIT {
-    private static final Path PAGE = Path.of("../../docs/how-to/explain-a-charge.md");
+    private static final Path PAGE = Path.of("../../docs/how-to/use-the-ledger.md");
 
     @TempDir
     Path folder;
@@ -98,7 +97,8 @@ class ExplainAChargeIT {
                                     == 0);
             var unused = terminal.type("customer=" + alice.id().toHex() + " batch=" + batch);
             TutorialPage.follow(
-                    Files.readString(PAGE).replace("Club --class-path club.jar", "'" + Club.class.getName() + "'"),
+                    TutorialPage.section(PAGE, "Explain a charge")
+                            .replace("Club --class-path club.jar", "'" + Club.class.getName() + "'"),
                     terminal);
         }
     }

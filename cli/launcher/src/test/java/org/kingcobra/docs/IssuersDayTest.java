@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,7 @@ import org.kingcobra.mac.Money.PayFor;
 import org.kingcobra.mac.Money.Payout;
 import org.kingcobra.mac.Payment;
 
-/** The code of docs/how-to/issue-an-asset.md. */
+/** The code of docs/how-to/use-the-ledger.md. */
 class IssuersDayTest {
     private static final String EUR = "EUR";
     private static final int BILLING_TAG = 20;
@@ -212,6 +213,8 @@ class IssuersDayTest {
 
     @Test
     void thePageShowsThisCode() throws IOException {
-        ClientCodeTest.assertGuideShowsCode("docs/how-to/issue-an-asset.md", IssuersDayTest.class);
+        ClientCodeTest.assertShowsCode(
+                TutorialPage.section(Path.of("../../docs/how-to/use-the-ledger.md"), "Issue an asset"),
+                IssuersDayTest.class);
     }
 }

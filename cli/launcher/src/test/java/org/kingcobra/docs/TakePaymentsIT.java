@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +18,7 @@ import org.kingcobra.testing.LoopbackGroup;
 
 /** Follows the page on payments in a shell. Gateways, shop and customer are processes, and the four replicas run in this one. */
 class TakePaymentsIT {
-    private static final Path PAGE = Path.of("../../docs/how-to/take-payments.md");
+    private static final Path PAGE = Path.of("../../docs/how-to/use-the-ledger.md");
 
     @TempDir
     Path folder;
@@ -28,7 +27,7 @@ class TakePaymentsIT {
     void aShopCountsEachPaymentOnceAcrossCrashes() throws IOException, UsageException {
         int invoiced =
                 IntStream.rangeClosed(1, 150).map(number -> 1 + number % 90).sum();
-        follow(Files.readString(PAGE)
+        follow(TutorialPage.section(PAGE, "Accept payments")
                 .replace("await_sales 100\n", "await_sales 15\n")
                 .replace("head -n 500", "head -n 75")
                 .replaceAll("\\b1000\\b", "150")
@@ -38,7 +37,7 @@ class TakePaymentsIT {
     @Test
     @Tag("nightly")
     void aShopCountsEachOfAThousandPaymentsOnceAcrossCrashes() throws IOException, UsageException {
-        follow(Files.readString(PAGE));
+        follow(TutorialPage.section(PAGE, "Accept payments"));
     }
 
     private void follow(String page) throws IOException, UsageException {

@@ -35,6 +35,15 @@ final class TutorialPage {
 
     private TutorialPage() {}
 
+    /** The part of a page from one second-level heading to the next. */
+    static String section(Path page, String heading) throws IOException {
+        return Splitter.on("\n## ")
+                .splitToStream(Files.readString(page))
+                .filter(section -> section.startsWith(heading + "\n"))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(page + " lacks the section " + heading));
+    }
+
     static void follow(String markdown, Terminal terminal) throws IOException {
         follow(markdown, terminal, () -> {});
     }

@@ -30,7 +30,7 @@ record CaseSection(CourtState court, KeyNames names) {
                 table(court.openCases()));
     }
 
-    /** The cases in which a key is a party or has a step to take. */
+    /** The cases in which a key is a litigant or has a step to take. */
     Optional<Section> sectionOf(ClientId key) {
         return Optional.of(court.openCases().stream()
                         .filter(open -> open.matter().accused().equals(key)

@@ -6,7 +6,7 @@
  * {@link CapitalisationIndex} computes a stock index.
  *
  * <p>The exchange requires a {@link org.kingcobra.mac.Ledger} in the same group. See
- * {@code docs/reference/exchange.md}.
+ * {@code docs/explanation/ledger.md#the-stock-exchange}.
  */
 @NullMarked
 @Namespace("exchange")

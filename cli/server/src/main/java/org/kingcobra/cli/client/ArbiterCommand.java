@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "",
             "A judge program reads one JSON object from standard input, with the fields%noffense,"
                     + " claimant, accused, subject, type, request, reply and money.",
-            "It must print uphold, reject or abstain. See docs/how-to/arbitrate.md.%nTo run several"
+            "It must print uphold, reject or abstain. See docs/how-to/use-the-market.md#run-the-arbiters.%nTo run several"
                     + " arbiters, pass a comma-separated list of keys to --as."
         })
 public final class ArbiterCommand extends Subcommand {

@@ -66,7 +66,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
             case CONCEDE -> new Plan(new Concede(caseNumber(words)), "conceded=" + caseNumber(words));
             case APPEAL -> new Plan(new Appeal(caseNumber(words)), "appealed=" + caseNumber(words));
             case CITE -> cite(words);
-            case ENROL -> new Plan(new Enroll(names.key(words.get(0))), "enrolled=" + words.get(0));
+            case ENROLL -> new Plan(new Enroll(names.key(words.get(0))), "enrolled=" + words.get(0));
             case DISMISS -> new Plan(new Dismiss(names.key(words.get(0))), "dismissed=" + words.get(0));
             case SUSPEND -> new Plan(new Suspend(names.key(words.get(0))), "suspended=" + words.get(0));
             case LIFT -> new Plan(new Lift(names.key(words.get(0)), words.get(1)), "lifted=" + words.get(0));

@@ -56,7 +56,7 @@ enum Verb {
     TREE("", "show the reporting tree of the members"),
     CASES("", "list the open cases that you may see"),
     VERDICTS("[NUMBER]", "show the newest verdicts, or one of them"),
-    ENROL("WHO", "register a key as an arbiter (authority only)"),
+    ENROLL("WHO", "register a key as an arbiter (authority only)"),
     DISMISS("WHO", "remove an arbiter (authority only)"),
     SUSPEND("WHO", "suspend a seller that has an alarm (authority only)"),
     LIFT("WHO TEXT", "end a key's sentence, with a reason (authority only)"),

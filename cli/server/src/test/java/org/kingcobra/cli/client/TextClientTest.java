@@ -335,7 +335,7 @@ class TextClientTest {
                 bob#1 reading hall door 3.0000004 => OK sensor=door
                 bob fuse hall => REFUSED ROUND_STILL_OPEN .*
                 authority reading hall roof -8 => OK sensor=roof
-                bob fuse hall => OK round=.* time=.*:00:00Z outcome=FUSED lo=2 hi=3 estimate=2.5 accused=roof alarmed= silent=
+                bob fuse hall => OK round=.* time=.*:00:00Z outcome=FUSED lo=2 hi=3 estimate=2 accused=roof alarmed= silent=
                 bob fuse hall 99999999 => REFUSED ROUND_STILL_OPEN
                 bob fuse attic => REFUSED UNKNOWN_CHANNEL no channel has this name: .*
                 alice reading hall alice 0 => REFUSED ROUND_CLOSED

@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
             "Optional fields: name, goods, supply. Several markets: {\"cases\": [...]}.",
             "A table has the columns buyer,budget and one for each good, with an optional row supply.",
             "Or it has the columns buyer,good,utility,budget and optionally supply.",
-            "See docs/reference/economy.md."
+            "See docs/how-to/analyze-payments.md#market-equilibrium."
         })
 public final class EquilibriumCommand extends Subcommand {
     private static final int ROWS_SHOWN = 12;

@@ -20,7 +20,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.SourceFile;
 import org.kingcobra.mac.economy.price.FisherMarket;
 
-/** Reads markets from JSON in the format of docs/reference/economy.md. Decimals are read exactly. */
+/** Reads markets from JSON in the format of docs/how-to/analyze-payments.md#market-equilibrium. Decimals are read exactly. */
 final class MarketFile {
     static final int GOODS_MAX = 1_000_000;
     private static final String DENSE = "utilities_buyer_by_good";

@@ -91,7 +91,7 @@ final class FileProfile implements ReadingsFile.Sink {
         }
         if (profile.isMalformed()) {
             report.accept(file.name() + ": malformed readings count as missing; see --missing, the options for columns,"
-                    + " and docs/reference/tables.md");
+                    + " and docs/how-to/fuse-sensors.md#input-tables");
         }
         if (profile.silent().size() == profile.sensors.size()) {
             throw new UsageException("there is no reading in " + file.name());

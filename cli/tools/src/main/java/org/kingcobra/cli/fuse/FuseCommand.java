@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
             "  LENGTH_WEIGHTED  2",
             "  BOUNDS_MIDPOINT  1; use it if a machine acts on the value",
             "  FTI_MIDPOINT     1",
-            "  MEDIAN           1; it lies between the honest readings, but may lie outside lo and hi",
+            "  MEDIAN           1; it lies between the honest readings, and between lo and hi",
             "The true value is always between lo and hi.%nThese guarantees hold while at most --tau"
                     + " sensors are faulty or silent.",
             "",

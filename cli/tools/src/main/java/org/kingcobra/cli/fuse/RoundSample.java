@@ -170,12 +170,13 @@ final class RoundSample implements RoundReader.Sink {
         for (Round round : sample) {
             int size = round.size();
             for (int rank = 0; size > 1 && rank < size; rank++) {
-                offsets.computeIfAbsent(round.sensor(rank), sensor -> DoubleStream.builder()).add((round.distance((size - 1) / 2, rank) + round.distance(size / 2, rank)) / 2);
+                offsets.computeIfAbsent(round.sensor(rank), sensor -> DoubleStream.builder())
+                        .add((round.distance((size - 1) / 2, rank) + round.distance(size / 2, rank)) / 2);
             }
         }
         Map<Integer, BigDecimal> typical = new TreeMap<>();
-        offsets.forEach((sensor, all) ->
-                        typical.put(sensor, physical(Quantiles.median().computeInPlace(all.build().toArray()))));
+        offsets.forEach((sensor, all) -> typical.put(
+                sensor, physical(Quantiles.median().computeInPlace(all.build().toArray()))));
         return typical;
     }
 }

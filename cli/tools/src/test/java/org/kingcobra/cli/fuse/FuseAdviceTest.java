@@ -1,11 +1,12 @@
 package org.kingcobra.cli.fuse;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
@@ -38,7 +39,9 @@ class FuseAdviceTest {
 
     @Test
     void thereIsNoAdviceIfAllRoundsFuse() throws IOException {
-        assertEquals(1, fuse(rooms(), "1", "2").err().lines().count());
+        assertLinesMatch(
+                List.of("kingcobra: read as: .*", "kingcobra: the largest typical offsets .*"),
+                fuse(rooms(), "1", "2").err().lines().toList());
     }
 
     private static CommandRun fuse(Path file, String tau, String halfWidth) {

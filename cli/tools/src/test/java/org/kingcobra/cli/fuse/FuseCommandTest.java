@@ -54,7 +54,7 @@ class FuseCommandTest {
                     .append(interval.strip().replace(' ', ','))
                     .append('\n');
         }
-        CommandRun run = fuse(file.toString(), "--tau", tau);
+        CommandRun run = fuse(file.toString(), "--tau", tau, "--estimator", "BI_MIDPOINT");
         assertEquals(List.of(HEADER, "1," + expected), run.lines());
         assertEquals(ExitCode.OK, run.status());
         assertTrue(run.err().startsWith("kingcobra: read as: rounds in `round`, sensors in `sensor`, "), run.err());
@@ -66,7 +66,7 @@ class FuseCommandTest {
                 fuse("round,sensor,lo,hi\n1,a,0,2\n1,b,1,oops\n1,c,1,2\n2,a,0,2\n2,b,1,2\n2,c,1,2\n", "--tau", "1");
         assertEquals(ExitCode.FOUND_WRONG, run.status());
         assertEquals(
-                List.of(HEADER, "1,FUSED,1.000000,2.000000,1.500000,", "2,FUSED,1.000000,2.000000,1.500000,"),
+                List.of(HEADER, "1,FUSED,1.000000,2.000000,1.250000,", "2,FUSED,1.000000,2.000000,1.500000,"),
                 run.lines());
         assertTrue(run.err().contains("readings.csv:3: expected "), run.err());
     }
@@ -245,7 +245,7 @@ class FuseCommandTest {
                 List.of(
                         "{\"schema\":\"kingcobra.fuse.round\",\"version\":1,\"round\":\"1\",\"outcome\":\"FUSED\","
                                 + "\"lo\":\"5.000000\",\"hi\":\"5.000000\",\"estimate\":\"5.000000\","
-                                + "\"estimator\":\"BI_MIDPOINT\",\"error_max\":\"0.000000\",\"accused\":[\"c\"]}",
+                                + "\"estimator\":\"MEDIAN\",\"error_max\":\"0.000000\",\"accused\":[\"c\"]}",
                         "{\"schema\":\"kingcobra.fuse.round\",\"version\":1,\"round\":\"2\","
                                 + "\"outcome\":\"TOO_FEW_READINGS\",\"accused\":[]}"),
                 run.lines());

@@ -49,7 +49,7 @@ class ReadingFormatsTest {
                 first.err().lines().toList());
         assertFused(
                 fuseAsProposed(HISTORY),
-                "2025-08-31T22:00:00.000Z,FUSED,21.300000,21.400000,21.350000,",
+                "2025-08-31T22:00:00.000Z,FUSED,21.300000,21.400000,21.300000,",
                 "2025-08-31T23:00:00.000Z,FUSED,21.100000,21.300000,21.200000,");
     }
 
@@ -73,8 +73,8 @@ class ReadingFormatsTest {
         CommandRun run = fuseAsProposed(file);
         assertFused(
                 run,
-                "2025-08-31T22:00Z,FUSED,21.100000,21.300000,21.210000,",
-                "2025-08-31T22:05Z,FUSED,21.300000,21.500000,21.390000,");
+                "2025-08-31T22:00Z,FUSED,21.100000,21.300000,21.200000,",
+                "2025-08-31T22:05Z,FUSED,21.300000,21.500000,21.400000,");
     }
 
     @Test
@@ -213,7 +213,7 @@ class ReadingFormatsTest {
         assertTrue(run.err().contains("`rH` is accused in 2 of 2 rounds"), run.err());
         assertTrue(
                 run.err()
-                        .endsWith("Does it measure the same as the others, in the same"
+                        .contains("Does it measure the same as the others, in the same"
                                 + " unit? If not, --where or --value-column leaves it out\n"),
                 run.err());
     }

@@ -148,7 +148,7 @@ class ParquetTwinsIT {
 
     @Test
     void theConversionInTheGuideTurnsAStatementIntoPayments() throws IOException, SQLException {
-        String page = Files.readString(Path.of("../../docs/how-to/analyse-money.md"));
+        String page = Files.readString(Path.of("../../docs/how-to/analyze-payments.md"));
         Files.writeString(folder.resolve("bank.csv"), page.replaceFirst("(?s).*```csv\n(.*?)```.*", "$1"));
         execute(page.replaceFirst("(?s).*```sql\n(.*?)```.*", "$1").replace("'bank.", "'" + folder + "/bank."));
         CommandRun run = flow(folder.resolve("bank.parquet"), "--from=2026-03-01", "--until=2026-04-01");

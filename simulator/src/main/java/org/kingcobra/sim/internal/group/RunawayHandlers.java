@@ -108,7 +108,9 @@ final class RunawayHandlers implements Observer {
     }
 
     private Kind draw(Breaker run) {
-        if (runawaysLeft == 0 || answered.containsKey(run.batch()) || random.below(run.batch() == 0 ? ONE_IN_QUERIES : ONE_IN_RUNS) > 0) {
+        if (runawaysLeft == 0
+                || answered.containsKey(run.batch())
+                || random.below(run.batch() == 0 ? ONE_IN_QUERIES : ONE_IN_RUNS) > 0) {
             return Kind.HARMLESS;
         }
         runawaysLeft--;

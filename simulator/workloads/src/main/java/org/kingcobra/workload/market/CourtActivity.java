@@ -105,7 +105,8 @@ final class CourtActivity extends Activity {
         if (number % 3 != 1 && open.phase() != CourtCase.Phase.WAITING) {
             return;
         }
-        List<ClientId> litigants = List.of(open.matter().claimant(), open.matter().accused());
+        List<ClientId> litigants =
+                List.of(open.matter().claimant(), open.matter().accused());
         if (!litigants.contains(role.id())) {
             if (role.isFounder()) {
                 send(new DecideCase(number, random.pick(List.of(0, 100, random.pick(SPLIT_PERCENTS))), "too slow"));
@@ -116,8 +117,8 @@ final class CourtActivity extends Activity {
             // Both litigants then accept, and the court must refuse the one that has made the offer.
             AcceptSplit accept = new AcceptSplit(number, random.pick(SPLIT_PERCENTS), open.revealedVotes());
             role.expect(client.submit(new OfferSplit(number, accept.claimantPercent(), accept.revealedVotes()))
-                    .thenRun(() ->
-                            litigants.forEach(litigant -> role.mail(litigant).splits().add(accept))));
+                    .thenRun(() -> litigants.forEach(
+                            litigant -> role.mail(litigant).splits().add(accept))));
         }
     }
 

@@ -11,7 +11,7 @@
  * </ul>
  *
  * <p>All models are deterministic functions that require no group and no replicated state. See
- * {@code docs/reference/economy.md}.
+ * {@code docs/how-to/analyze-payments.md}.
  */
 @NullMarked
 package org.kingcobra.mac.economy.price;
