@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * stands out among those of its peers for many rounds. The yardstick is the median absolute deviation of the offsets
  * (Hampel, 1974), so healthy sensors may differ by any amount.
  *
- * <p>Drift is a maintenance hint, and is never punished. See {@code docs/explanation/fusion.md}, section 8.5.
+ * <p>Drift is a maintenance hint, and is never punished. See {@code docs/internals/fusion-derivations.md#the-test-for-drift}.
  *
  * @param offsetMicros the typical offset in millionths of a half-width; negative if the sensor reads low
  * @param rounds how many rounds the estimate rests on, up to {@link #MEMORY_ROUNDS}
@@ -107,7 +107,7 @@ public record Drift(long offsetMicros, int rounds, int score) {
             // The present reading must confirm the estimate, which lags behind a repair.
             boolean standsOut = (offsets[i] - center > above && 2 * (now[i] - center) > above)
                     || (center - offsets[i] > below && 2 * (center - now[i]) > below);
-            // Coarse sensors round to neighbouring steps for hours, however close their true values are.
+            // Coarse sensors round to neighboring steps for hours, however close their true values are.
             standsOut &= Math.abs(sums[i] - medianSum) > resolution;
             Drift before = states.get(i);
             int score = Math.max(0, Math.min(2 * LASTING_ROUNDS, before.score + (standsOut ? 1 : -1)));

@@ -8,13 +8,14 @@ import org.kingcobra.bft.model.Rational;
  *
  * <p>Use {@link #BOUNDS_MIDPOINT} if a machine acts on the value. Faulty sensors cannot make its error larger than the
  * error that a correct sensor is allowed. {@link #errorMax} returns the worst-case error of each estimator. A sensor is
- * never accused because of its distance from an estimate ({@code docs/explanation/fusion.md}, section 4.4).
+ * never accused because of its distance from an estimate ({@code docs/explanation/fusion.md#the-estimate}).
  */
 @API(status = API.Status.STABLE)
 public enum Estimator {
     /**
      * The published estimator: the midpoints of the regions, weighted by overlap. It ignores their length, so a faulty
-     * sensor inside the good region can drag it towards an end of the bounds.
+     * sensor inside the good region can drag it towards an end of the bounds. Even if all sensors are honest, it can
+     * lie outside their readings.
      */
     BI_MIDPOINT,
     /** The mean position over the regions, each point weighted by its overlap. */
@@ -26,12 +27,16 @@ public enum Estimator {
      * do, and may lie outside the bounds.
      */
     FTI_MIDPOINT,
-    /** The median of the readings' midpoints; may lie outside the bounds. */
+    /**
+     * The median of the readings' midpoints, or the nearer bound if that median lies outside the bounds. This is the
+     * default of channels. It lies between the lowest and the highest honest reading, apart from rounding to the
+     * channel's unit.
+     */
     MEDIAN;
 
     /**
      * How far the exact estimate can be from the true value while at most tau sensors are faulty or missing, in
-     * half-widths of the widest honest reading. The bound is proven and tight (docs/explanation/fusion.md, section 4.4).
+     * half-widths of the widest honest reading. The bound is proven and tight (docs/internals/fusion-derivations.md#proofs).
      *
      * @param parameters the number of sensors and tau
      * @return the bound, as a multiple of that half-width

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public sealed interface FusionResult {
-    /** The name of each kind of result, in the order in which they are tested (docs/explanation/fusion.md, section 7). */
+    /** The name of each kind of result, in the order in which they are tested (docs/explanation/fusion.md#outcomes-and-evidence). */
     enum Outcome {
         /** More than tau sensors did not report. */
         TOO_FEW_READINGS,
@@ -175,7 +175,7 @@ public sealed interface FusionResult {
     }
 
     /**
-     * An elementary region: a piece between neighbouring endpoints whose inside is covered by {@code weight} readings, or
+     * An elementary region: a piece between neighboring endpoints whose inside is covered by {@code weight} readings, or
      * an isolated qualifying point ({@code lo == hi}).
      *
      * @param lo the lower end, inclusive
