@@ -126,6 +126,7 @@
                                 <param>org.kingcobra.bft.internal.order.SpecificationTest</param>
                             </excludedTestClasses>
                             <additionalClasspathElements>
+                                <additionalClasspathElement>${maven.multiModuleProjectDirectory}/bft-core/protocol/target/test-classes</additionalClasspathElement>
                                 <additionalClasspathElement>${maven.multiModuleProjectDirectory}/bft-core/target/test-classes</additionalClasspathElement>
                             </additionalClasspathElements>
                             <threads>${mutation.threads}</threads>

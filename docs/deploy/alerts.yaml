@@ -105,14 +105,14 @@ groups:
           summary: "{{ $value }} scraped replicas report proof against replica {{ $labels.peer }}. Run kingcobra convictions."
       - record: job_peer:kingcobra_conviction_timestamp_seconds:median
         expr: >-
-          quantile by (job, peer, party, offence, role) (0.5, kingcobra_conviction_timestamp_seconds)
-          and count by (job, peer, party, offence, role) (kingcobra_conviction_timestamp_seconds)
+          quantile by (job, peer, party, offense, role) (0.5, kingcobra_conviction_timestamp_seconds)
+          and count by (job, peer, party, offense, role) (kingcobra_conviction_timestamp_seconds)
           >= on (job) group_left () count by (job) (kingcobra_quorum > 0) / 2
       - alert: KingCobraNewConviction
         expr: max without (role) (job_peer:kingcobra_conviction_timestamp_seconds:median) > time() - 3600
         labels: {severity: critical, evidence: proof}
         annotations:
-          summary: "Proof: the group has convicted replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} ({{ $labels.offence }}). Run kingcobra convictions."
+          summary: "Proof: the group has convicted replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} ({{ $labels.offense }}). Run kingcobra convictions."
       - alert: KingCobraConvictedVoter
         expr: job_peer:kingcobra_conviction_timestamp_seconds:median{role="voter"}
         for: 5m
@@ -295,18 +295,18 @@ groups:
       # Anybody can create a key, a channel or a type. So an unknown owner raises only "info", and no client raises "critical".
       - record: job_subject:kingcobra_service_warnings:max
         expr: >-
-          max by (job, kind, owner, evidence, subject, offence) (kingcobra_service_warning_subjects)
+          max by (job, kind, owner, evidence, subject, offense) (kingcobra_service_warning_subjects)
           and on (job, kind) quantile by (job, kind) (0.5, sum without (owner) (kingcobra_service_warnings)) > 0
       - alert: KingCobraKeySuspended
         expr: job_subject:kingcobra_service_warnings:max{kind="suspended_key"}
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "{{ $labels.evidence | title }}: the court has suspended the key {{ $labels.subject }}{{ with $labels.offence }} for {{ . }}{{ end }}. Run kingcobra client verdicts."
+          summary: "{{ $labels.evidence | title }}: the court has suspended the key {{ $labels.subject }}{{ with $labels.offense }} for {{ . }}{{ end }}. Run kingcobra client verdicts."
       - alert: KingCobraMemberAlarmed
         expr: job_subject:kingcobra_service_warnings:max{kind="alarmed_member"}
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "Statistics: the court has raised an alarm against the member {{ $labels.subject }}{{ with $labels.offence }} for {{ . }}{{ end }}. Run kingcobra client verdicts."
+          summary: "Statistics: the court has raised an alarm against the member {{ $labels.subject }}{{ with $labels.offense }} for {{ . }}{{ end }}. Run kingcobra client verdicts."
       - alert: KingCobraSensorEquivocated
         expr: job_subject:kingcobra_service_warnings:max{kind="equivocating_sensor"}
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}

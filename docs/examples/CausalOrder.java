@@ -17,7 +17,8 @@ public class CausalOrder {
             var shipped = depot.call(new AppendEvent(net, 1, NetEvent.of("shipped"), List.of(ordered.id())));
             System.out.println(ordered.stamp().relationTo(shipped.stamp())); // prints: BEFORE
             System.out.println(billed.stamp().relationTo(shipped.stamp())); // prints: CONCURRENT
-            CausalGraph graph = RecordedEvent.graph(new EventNetClient(shop).events(net).join().orThrow());
+            CausalGraph graph = RecordedEvent.graph(
+                    new EventNetClient(shop).events(net).join().orThrow());
             System.out.println(graph.order()); // prints: [ordered, billed, shipped]
         }
     }

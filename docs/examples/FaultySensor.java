@@ -32,7 +32,8 @@ public class FaultySensor {
                 devices.get(i).call(new SubmitValues("hall", List.of(value.at(now))));
             }
 
-            ClosedRound round = owner.call(new GetLatest("hall", 1, Optional.empty())).get(0);
+            ClosedRound round =
+                    owner.call(new GetLatest("hall", 1, Optional.empty())).get(0);
             FusedValue fused = round.value().orElseThrow();
             System.out.println(fused.lower() + " to " + fused.upper()); // prints: 19 to 22
             System.out.println(names[round.result().accused().get(0).sensor()]); // prints: south

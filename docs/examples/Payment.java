@@ -14,7 +14,8 @@ public class Payment {
             MacCoin coin = wallet.coins().join().orThrow().get(0);
             System.out.println(coin.move(bob.id()).join().orThrow().amount()); // prints: 1
             System.out.println(wallet.balance(alice.id()).join().orThrow()); // prints: 9
-            System.out.println(new MacClient(group.client(bob)).balance(bob.id()).join().orThrow()); // prints: 1
+            System.out.println(
+                    new MacClient(group.client(bob)).balance(bob.id()).join().orThrow()); // prints: 1
         }
     }
 }

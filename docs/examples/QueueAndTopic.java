@@ -11,7 +11,8 @@ public class QueueAndTopic {
     public static void main(String[] arguments) {
         var mint = Identities.generate();
         try (ReplicaGroup group = Replicas.embedded(
-                4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000).withGrant(MarketService.TAG)),
+                4,
+                Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000).withGrant(MarketService.TAG)),
                 MarketService.mount(mint.id()))) {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
@@ -19,7 +20,8 @@ public class QueueAndTopic {
             alice.call(new CreateQueue("jobs", 100));
             alice.call(new Enqueue("jobs", ByteString.copyFromUtf8("resize 17")));
 
-            var item = bob.call(new ClaimItem("jobs", TimeUnit.MINUTES.toMicros(1))).item();
+            var item = bob.call(new ClaimItem("jobs", TimeUnit.MINUTES.toMicros(1)))
+                    .item();
             System.out.println(item.body().toStringUtf8()); // prints: resize 17
             bob.call(new Acknowledge("jobs", item.number()));
 

@@ -15,7 +15,8 @@ public class WeatherSeller {
     public static void main(String[] arguments) {
         var mint = Identities.generate();
         try (ReplicaGroup group = Replicas.embedded(
-                4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000).withGrant(MarketService.TAG)),
+                4,
+                Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000).withGrant(MarketService.TAG)),
                 MarketService.mount(mint.id()))) {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
@@ -24,10 +25,15 @@ public class WeatherSeller {
             // Bob registers the schema, and sells forecasts for 5 each.
             TypedMarket seller = new TypedMarket(bob);
             seller.define(WEATHER).join().orThrow();
-            seller.serve(WEATHER, 5, Duration.ofMinutes(1), city -> new Forecast(city.name(), 31)).join().orThrow();
+            seller.serve(WEATHER, 5, Duration.ofMinutes(1), city -> new Forecast(city.name(), 31))
+                    .join()
+                    .orThrow();
 
             // Alice pays at most 10. Her coin stays in escrow until Bob has delivered.
-            Forecast forecast = new TypedMarket(alice).buy(WEATHER, new City("Chennai"), 10).join().orThrow();
+            Forecast forecast = new TypedMarket(alice)
+                    .buy(WEATHER, new City("Chennai"), 10)
+                    .join()
+                    .orThrow();
             System.out.println(forecast); // prints: Forecast[city=Chennai, celsius=31]
         }
     }

@@ -10,7 +10,9 @@ import org.kingcobra.bft.service.GroupSetting;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 
-/** A registry in which no invoice is financed twice. Only its supplier and the bank that it was offered to can read it. */
+/**
+ * A registry in which no invoice is financed twice. Only its supplier and the bank that it was offered to can read it.
+ */
 public final class Invoices {
     public record Id(String supplier, String number) {}
 

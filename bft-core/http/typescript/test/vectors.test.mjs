@@ -37,7 +37,7 @@ test("each spelling is read and answered as a gateway does it", () => {
 
 test("a value that does not fit is refused by its field", () => {
   const { name, value } = vectors.values[0];
-  const wrong = { flag: 1, count: 2 ** 31, amount: 2 ** 53, text: "\ud800", colour: "PINK", data: "f", numbers: 1 };
+  const wrong = { flag: 1, count: 2 ** 31, amount: 2 ** 53, text: "\ud800", color: "PINK", data: "f", numbers: 1 };
   for (const [field, bad] of Object.entries({ ...wrong, at: new Date(), shape: {}, price: undefined })) {
     assert.throws(() => encode(typeOf(name), { ...value, [field]: bad }), new RegExp(`TypeError.*${field}$`));
   }

@@ -5,9 +5,10 @@ import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Queues;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -19,11 +20,12 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
-/** Adds the log and the status of each {@link LoopbackGroup} to a test's failure. It records only while a group runs. */
+/** Adds the log and the status of each {@code LoopbackGroup} to a test's failure. It records only while a group runs. */
 public final class GroupReport extends NOP_FallbackServiceProvider implements AfterEachCallback, AfterAllCallback {
     private static final int ENTRIES_MAX = 200;
     private static final Queue<String> LOG = Queues.synchronizedQueue(EvictingQueue.create(ENTRIES_MAX));
-    private static final Set<LoopbackGroup> RUNNING = new CopyOnWriteArraySet<>();
+    /** Each running group, with its status. This class cannot name the group's type, which the protocol's module lacks. */
+    private static final Map<AutoCloseable, Supplier<String>> RUNNING = new ConcurrentHashMap<>();
 
     /** Must run before the first logger is made. Spring Boot insists on Logback, and prints its own log. */
     static void captureLog() {
@@ -33,19 +35,20 @@ public final class GroupReport extends NOP_FallbackServiceProvider implements Af
         }
     }
 
-    static void watch(LoopbackGroup group) {
-        RUNNING.add(group);
+    static void watch(AutoCloseable group, Supplier<String> status) {
+        RUNNING.put(group, status);
     }
 
-    static void closing(LoopbackGroup group) {
-        if (RUNNING.remove(group)) {
-            LOG.add("The test closes a group:\n" + group.status());
+    static void closing(AutoCloseable group) {
+        Supplier<String> status = RUNNING.remove(group);
+        if (status != null) {
+            LOG.add("The test closes a group:\n" + status.get());
         }
     }
 
     static String text() {
         StringBuilder text = new StringBuilder(String.join("", List.copyOf(LOG)));
-        RUNNING.forEach(group -> text.append(group.status()));
+        RUNNING.values().forEach(status -> text.append(status.get()));
         return text.toString();
     }
 

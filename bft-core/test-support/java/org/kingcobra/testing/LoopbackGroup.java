@@ -66,13 +66,13 @@ public class LoopbackGroup implements AutoCloseable {
     }
 
     public ReplicaServer join(int id, ReplicaOptions options, Mount... mounts) {
-        GroupReport.watch(this);
+        GroupReport.watch(this, this::status);
         return adopt(Replicas.join(config, id, options, mounts));
     }
 
     /** Takes over a replica that the test has started, for example with other links. */
     public ReplicaServer adopt(ReplicaServer server) {
-        GroupReport.watch(this);
+        GroupReport.watch(this, this::status);
         servers.put(server.id(), server);
         opened.add(server::crash);
         return server;

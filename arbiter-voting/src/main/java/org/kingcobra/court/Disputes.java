@@ -116,7 +116,7 @@ public final class Disputes<K> {
          * @throws RefusedException with {@link LedgerStatus#ESCROW_UNKNOWN} if the escrow has never existed
          */
         public void pay(Invocation call, EscrowId escrow) {
-            call.service(LedgerService.class).escrow(escrow).ifPresent(held -> releaseShares(call, held));
+            call.advanced().service(LedgerService.class).escrow(escrow).ifPresent(held -> releaseShares(call, held));
             call.call(new Money.Refund(escrow));
         }
 

@@ -78,7 +78,7 @@ final class Fees {
      */
     void settle(CourtCase open, Verdict.Outcome outcome, long warranty, Invocation lastStep) {
         Matter matter = open.matter();
-        Invocation call = lastStep.onBehalfOf(matter.claimant());
+        Invocation call = lastStep.advanced().onBehalfOf(matter.claimant());
         if (outcome.isForClaimant()) {
             long shortfall = open.hasSat() ? takeShortfall(open, warranty) : 0;
             payVoters(open, outcome, matter.accused(), warranty + shortfall, call);

@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.kingcobra.bft.math.Cusum;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
@@ -163,7 +163,7 @@ final class MisbehaviorScores {
             }
         }
         store(key, new ScoreState(run, taken, state.reserved, state.age));
-        call.after(Duration.ZERO, new MoreObservations(key));
+        call.afterRunningTime(Duration.ZERO, new MoreObservations(key));
     }
 
     private void store(ScoreKey key, ScoreState state) {

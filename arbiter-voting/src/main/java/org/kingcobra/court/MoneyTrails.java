@@ -44,7 +44,8 @@ final class MoneyTrails {
     /** The coin of an escrow. Its newest hop leads to the trail also after a refund. */
     record LockedCoin(EscrowId escrow, Step newest) {
         static Optional<LockedCoin> of(EscrowId escrow, Invocation call) {
-            return call.service(LedgerService.class)
+            return call.advanced()
+                    .service(LedgerService.class)
                     .coinOf(escrow)
                     .map(newest -> new LockedCoin(escrow, Step.of(newest)));
         }
@@ -60,8 +61,8 @@ final class MoneyTrails {
 
     /** The trail of a trade's price, whose payer is the claimant. */
     static MoneyTrail ofPrice(LockedCoin price, long amount, Matter matter, Invocation call) {
-        LedgerService ledger = call.service(LedgerService.class);
-        String asset = call.service(MarketService.class).asset();
+        LedgerService ledger = call.advanced().service(LedgerService.class);
+        String asset = call.advanced().service(MarketService.class).asset();
         Disputed disputed = held(price.escrow, ledger)
                 .orElseGet(() -> new Disputed(State.REFUNDED, matter.claimant(), matter.accused(), amount, "", asset));
         return follow(disputed, price.newest.coin, price.newest, ledger);
@@ -69,7 +70,7 @@ final class MoneyTrails {
 
     /** The escrow of other clients looks like a closed one, so that a claimant learns nothing by naming it. */
     static Optional<MoneyTrail> ofEscrow(EscrowId escrow, Matter matter, Invocation call) {
-        LedgerService ledger = call.service(LedgerService.class);
+        LedgerService ledger = call.advanced().service(LedgerService.class);
         Optional<Disputed> disputed =
                 held(escrow, ledger).filter(found -> isBetweenSides(found.payer(), found.payee(), matter));
         return disputed.isEmpty()
@@ -91,7 +92,7 @@ final class MoneyTrails {
 
     /** The payment of other clients looks like an expired one. Minting and retiring pay nothing between the sides. */
     static MoneyTrail ofPayment(long number, Matter matter, Invocation call) {
-        LedgerService ledger = call.service(LedgerService.class);
+        LedgerService ledger = call.advanced().service(LedgerService.class);
         return ledger.hop(number)
                 .filter(hop -> !hop.sources().isEmpty() && !hop.paid().isEmpty())
                 .filter(hop ->

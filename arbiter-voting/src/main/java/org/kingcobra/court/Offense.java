@@ -8,9 +8,9 @@ import java.util.Optional;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.math.Cusum;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Cusum;
-import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.mac.EscrowId;
 

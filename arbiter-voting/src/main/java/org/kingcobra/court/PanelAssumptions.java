@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.math.BigIntegerMath;
 import java.math.BigInteger;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 
 /**
  * The assumptions from which the court computes the probability that a panel reaches a wrong verdict.

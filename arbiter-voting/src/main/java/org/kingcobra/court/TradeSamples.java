@@ -60,7 +60,7 @@ final class TradeSamples {
     }
 
     void settled(Matter matter, boolean isBad, Invocation call) {
-        call.after(isBad ? CourtRules.MEMORY : PAUSE, new SampledPair(matter.accused(), matter.claimant()));
+        call.afterRunningTime(isBad ? CourtRules.MEMORY : PAUSE, new SampledPair(matter.accused(), matter.claimant()));
     }
 
     /** Whether the trade has a price, and the seller has lost no equal order. */
@@ -73,7 +73,7 @@ final class TradeSamples {
         Digest order = order(matter, price);
         boolean isNew = price > 0 && !disputedOrders.contains(order);
         if (isNew) {
-            call.after(CourtRules.MEMORY, new OrderForgotten(order));
+            call.afterRunningTime(CourtRules.MEMORY, new OrderForgotten(order));
         }
         if (price > 0) {
             disputedOrders.update(order, false, wasLost -> wasLost || isLost);

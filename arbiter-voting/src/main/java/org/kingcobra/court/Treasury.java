@@ -42,7 +42,7 @@ final class Treasury {
     void pay(ClientId payee, long amount, Invocation call) {
         if (amount > 0) {
             if (!debts.contains(payee)) {
-                call.after(Duration.ZERO, new DebtDue(payee));
+                call.afterRunningTime(Duration.ZERO, new DebtDue(payee));
             }
             debts.update(payee, 0L, owed -> owed + amount);
         }

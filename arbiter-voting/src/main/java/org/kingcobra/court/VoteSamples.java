@@ -99,7 +99,7 @@ final class VoteSamples {
             return false;
         }
         if (casesToday.update(account, 0, cases -> cases + 1) == 1) {
-            call.after(Duration.ofDays(1), new QuotaEnd(account));
+            call.afterRunningTime(Duration.ofDays(1), new QuotaEnd(account));
         }
         return true;
     }
@@ -124,7 +124,7 @@ final class VoteSamples {
     private void observeOldest(Invocation call) {
         oldestIfEnded().flatMap(sittings::remove).ifPresent(sitting -> observe(sitting, call));
         if (oldestIfEnded().isPresent()) {
-            call.after(Duration.ZERO, new NextSitting());
+            call.afterRunningTime(Duration.ZERO, new NextSitting());
         }
     }
 

@@ -45,7 +45,8 @@ class RefusalsTest {
     private static Object bailiff(Definition service) {
         service.command(
                 Seize.class,
-                (seize, call) -> call.call(new Money.Release(call.service(MarketService.class)
+                (seize, call) -> call.call(new Money.Release(call.advanced()
+                        .service(MarketService.class)
                         .escrow(seize.request())
                         .orElseThrow())));
         return service;

@@ -291,7 +291,7 @@ class SentenceTest {
         assertRefused(CourtStatus.SUSPENDED, eve.client, new Cite(victim.key, -10));
         assertRefused(CourtStatus.SUSPENDED, eve.client, new Join("eve again"));
         assertTrue(eve.client
-                .submit(new PlaceOrder("ACME", Side.SELL, 1, 1, LimitOrder.Validity.GOOD_TILL_CANCELLED))
+                .submit(new PlaceOrder("ACME", Side.SELL, 1, 1, LimitOrder.Validity.GOOD_TILL_CANCELED))
                 .join()
                 .is(ExchangeStatus.SUSPENDED));
         long later = victim.dispute(victim.buy(seller, POOR));

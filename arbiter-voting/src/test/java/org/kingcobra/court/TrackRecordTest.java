@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Statuses;
-import org.kingcobra.bft.model.Cusum;
+import org.kingcobra.bft.math.Cusum;
 import org.kingcobra.bft.model.Standing;
 import org.kingcobra.court.CourtFixture.Trader;
 import org.kingcobra.court.MemberRecord.TrackRecord;

@@ -381,7 +381,6 @@ public interface Client extends AutoCloseable {
      * @throws RefusedException if the group does not serve this client
      * @throws ClientException if no answer was obtained
      */
-    @API(status = API.Status.EXPERIMENTAL)
     FaultRecord faultRecord();
 
     /**
@@ -391,7 +390,6 @@ public interface Client extends AutoCloseable {
      * @return the evidence, as {@link ReplicaFault#evidence()} holds it; empty if the group has dropped the conviction
      * @throws ClientException if no answer was obtained
      */
-    @API(status = API.Status.EXPERIMENTAL)
     ByteString evidenceOf(Conviction conviction);
 
     /**

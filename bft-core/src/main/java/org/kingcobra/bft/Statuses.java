@@ -14,11 +14,11 @@ import org.kingcobra.bft.model.Reason;
 
 /**
  * Statuses by code, for typed answers. A command may be refused by a service above the one that it was sent to, which that one's client
- * does not know. Services list their statuses as a {@link Catalogue}, under {@code META-INF/services}.
+ * does not know. Services list their statuses as a {@link Catalog}, under {@code META-INF/services}.
  */
 public final class Statuses {
     /** The statuses and reasons of one module. If two have the same code, the first one names it. */
-    public interface Catalogue {
+    public interface Catalog {
         /** The statuses that travel by their code. */
         default List<Status> statuses() {
             return List.of();
@@ -58,15 +58,15 @@ public final class Statuses {
     static {
         Arrays.stream(CoreStatus.values()).forEach(status -> BY_CODE.put(status.code(), status));
         Arrays.stream(CoreReason.values()).forEach(reason -> REASONS.put(reason.name(), reason));
-        for (Catalogue catalogue : ServiceLoader.load(Catalogue.class, Statuses.class.getClassLoader())) {
-            catalogue.statuses().forEach(status -> BY_CODE.putIfAbsent(status.code(), status));
-            catalogue.reasons().forEach(reason -> REASONS.putIfAbsent(reason.name(), reason));
+        for (Catalog catalog : ServiceLoader.load(Catalog.class, Statuses.class.getClassLoader())) {
+            catalog.statuses().forEach(status -> BY_CODE.putIfAbsent(status.code(), status));
+            catalog.reasons().forEach(reason -> REASONS.putIfAbsent(reason.name(), reason));
         }
     }
 
     private Statuses() {}
 
-    /** The statuses of the library and of all catalogues, by ascending code. */
+    /** The statuses of the library and of all catalogs, by ascending code. */
     public static List<Status> known() {
         return List.copyOf(BY_CODE.values());
     }

@@ -1,7 +1,7 @@
 package org.kingcobra.fusion;
 
 import org.apiguardian.api.API;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 
 /**
  * Selects how fusion reduces the sensors' intervals to a single value, the point estimate.

@@ -1,7 +1,7 @@
 package org.kingcobra.fusion;
 
 import java.util.Arrays;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
 /**

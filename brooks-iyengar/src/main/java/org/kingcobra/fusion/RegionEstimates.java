@@ -1,7 +1,7 @@
 package org.kingcobra.fusion;
 
 import java.math.BigInteger;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 
 /**
  * Computes the two point estimates that are weighted averages over the regions in which enough intervals overlap. It

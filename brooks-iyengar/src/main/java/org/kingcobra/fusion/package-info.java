@@ -8,7 +8,7 @@
  * {@code docs/internals/fusion-derivations.md} derives the guarantees.
  *
  * <p>Values are fixed-point {@code long}s, so every machine computes the same result. The package requires only
- * {@code java.base} and {@link org.kingcobra.bft.model.Rational}, and uses no clocks, threads, randomness or files. Its
+ * {@code java.base} and {@link org.kingcobra.bft.math.Rational}, and uses no clocks, threads, randomness or files. Its
  * public types are immutable, except for the reusable {@link FusionWorkspace}. To fuse readings in a
  * replicated group, use {@link org.kingcobra.fusion.service}.
  */

@@ -15,7 +15,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.fusion.Samples.Witnesses;
 
 /** How far an estimate can be from the truth, which is 0 here: {@link Estimator#errorMax} (docs/internals/fusion-derivations.md#proofs). */

@@ -3,7 +3,7 @@ package org.kingcobra.fusion;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Region;
 

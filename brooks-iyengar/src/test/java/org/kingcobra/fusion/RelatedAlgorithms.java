@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 
 /** The algorithms that docs/internals/fusion-derivations.md compares with ours. The tests check its claims about them. */
 final class RelatedAlgorithms {

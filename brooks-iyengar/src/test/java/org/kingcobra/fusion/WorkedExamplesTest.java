@@ -16,7 +16,7 @@ import static org.kingcobra.fusion.Notation.region;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Region;

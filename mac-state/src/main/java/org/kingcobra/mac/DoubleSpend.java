@@ -39,7 +39,7 @@ public record DoubleSpend(PaymentSlip slip, Hop spent) {
     }
 
     /** Whether the hop gave the whole coin to the slip's receiver after all. */
-    boolean isHonoured() {
+    boolean isHonored() {
         return spent.payment().to().equals(slip.receiver()) && spent.change().isEmpty();
     }
 
@@ -58,7 +58,7 @@ public record DoubleSpend(PaymentSlip slip, Hop spent) {
         } else if (!slip.isValidAt(payment.time())) {
             return "expected a payment before the slip's deadline";
         }
-        return isHonoured() ? "expected a coin that did not reach the slip's receiver" : "";
+        return isHonored() ? "expected a coin that did not reach the slip's receiver" : "";
     }
 
     /** The bytes that a verdict keeps as its evidence. */

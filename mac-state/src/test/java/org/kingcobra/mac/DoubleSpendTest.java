@@ -167,7 +167,7 @@ class DoubleSpendTest {
     }
 
     @Test
-    void onePaymentWithChangeHonoursNoneOfItsCoins() {
+    void onePaymentWithChangeHonorsNoneOfItsCoins() {
         cast.done(ALICE, new Pay(CAROL.id(), 11));
         convictAlice();
     }

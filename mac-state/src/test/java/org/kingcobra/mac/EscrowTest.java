@@ -92,7 +92,8 @@ class EscrowTest {
     void aBacklogNeitherKeepsAnExpiredEscrowLockedNorExtendsIt() {
         EscrowId id = opened().escrow();
         Run backlog = cast.script(call -> cast.work.count(EnvelopeWork.CLIENT_STEPS_MAX));
-        cast.repeat(ALICE, 3, (call, i) -> call.inQueueOf(Ledger.NAME).at(call.now(), backlog));
+        cast.repeat(
+                ALICE, 3, (call, i) -> call.advanced().inQueueOf(Ledger.NAME).at(call.now(), backlog));
         cast.harness.advanceTo(DEADLINE);
 
         cast.refused(LedgerStatus.DEADLINE_PASSED, BOB, new Release(id));

@@ -158,7 +158,7 @@ class FreezeTest {
         Spend promised = cast.ledger().holdings(BOB.id()).get(0).to(CAROL.id());
         PaymentSlip slip = PaymentSlip.sign(cast.harness.client(BOB).groupId(), BOB, promised, Long.MAX_VALUE);
         Cast.Run redeem = cast.script(call -> call.call(new Redeem(slip)));
-        cast.done(CAROL, cast.script(call -> call.after(HOUR, redeem)));
+        cast.done(CAROL, cast.script(call -> call.afterRunningTime(HOUR, redeem)));
         bank.revoke(CAROL.id());
         cast.harness.advance(Duration.ofDays(1));
         assertEquals(100, balance().value());
@@ -180,7 +180,7 @@ class FreezeTest {
     @Test
     void aStandingOrderWaitsWhileItsPayerIsRevokedOrFrozen() {
         Cast.Run order = cast.script(call -> call.call(new Pay(BOB.id(), 10)));
-        cast.done(CAROL, cast.script(call -> call.after(HOUR, order)));
+        cast.done(CAROL, cast.script(call -> call.afterRunningTime(HOUR, order)));
         EscrowId held = cast.viaShop(CAROL, new Hold(BOB.id(), 20)).escrow();
         cast.viaShop(BOB, FREEZE);
         bank.revoke(CAROL.id());

@@ -69,7 +69,7 @@ class LargeLedgerTest {
         Cast.Run bill = cast.script(pay);
         Cast.Run both = cast.script(call -> {
             pay.accept(call);
-            call.after(Duration.ofSeconds(30), bill);
+            call.afterRunningTime(Duration.ofSeconds(30), bill);
         });
         List<Long> bytes = new ArrayList<>();
         for (int minute = 1; minute <= 100; minute++) {

@@ -45,7 +45,7 @@ class MacClientTest {
     }
 
     @Test
-    void aCancelledTransactionReturnsItsCoins() {
+    void aCanceledTransactionReturnsItsCoins() {
         MacTransaction transaction = alice.transaction().pay(coin, BOB.id());
         MacCoin again = transaction.cancel().get(0);
         assertThrows(IllegalStateException.class, transaction::submit);

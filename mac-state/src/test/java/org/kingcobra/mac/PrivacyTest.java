@@ -93,7 +93,7 @@ class PrivacyTest {
                 CAROL,
                 new Retire(List.of(cast.ledger().holdings(CAROL.id()).get(0).id())));
         cast.list("A", CAROL.id(), 100);
-        cast.done(CAROL, new PlaceOrder("A", Side.SELL, 1, 1, Validity.GOOD_TILL_CANCELLED));
+        cast.done(CAROL, new PlaceOrder("A", Side.SELL, 1, 1, Validity.GOOD_TILL_CANCELED));
         for (Query<?> query : List.<Query<?>>of(
                 new RecentPayments(Optional.empty(), 0),
                 new HopsAfter(0),

@@ -55,7 +55,7 @@ class RetentionTest {
     @Test
     void thePaymentsOfManyTimersLeaveWithAllTheirIndexEntries() {
         Run bill = cast.script(call -> call.call(new Pay(BOB.id(), 1)));
-        cast.repeat(ALICE, 200, (call, i) -> call.after(Duration.ofMinutes(1), bill));
+        cast.repeat(ALICE, 200, (call, i) -> call.afterRunningTime(Duration.ofMinutes(1), bill));
         cast.harness.advance(HOUR);
         assertEquals(200, cast.ledger().balance(BOB.id()));
 

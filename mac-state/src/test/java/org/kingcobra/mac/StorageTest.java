@@ -133,7 +133,7 @@ class StorageTest {
     @Test
     void aTimersPaymentWaitsForRoomThatAShorterRetentionFrees() {
         Run bill = cast.script(call -> call.call(new Pay(CAROL.id(), 500)));
-        cast.done(BOB, cast.script(call -> call.after(Duration.ofMinutes(10), bill)));
+        cast.done(BOB, cast.script(call -> call.afterRunningTime(Duration.ofMinutes(10), bill)));
         fillQuota(i -> new Pay(ALICE.id(), 1));
         cast.storage().limitTo(LIMIT_BYTES - 10_000);
         cast.harness.advance(Duration.ofMinutes(11));
@@ -174,16 +174,16 @@ class StorageTest {
     void aSellerCannotMakeEndlessPaymentsOutOfABid() {
         cast.harness.advance(HOUR);
         cast.list("A", BOB.id(), 1_000);
-        cast.call(ALICE, new PlaceOrder("A", Side.BUY, 1, 1_000, Validity.GOOD_TILL_CANCELLED));
-        assertTrue(fillQuota(i -> new PlaceOrder("A", Side.SELL, 1, 1, Validity.GOOD_TILL_CANCELLED)) > 0);
+        cast.call(ALICE, new PlaceOrder("A", Side.BUY, 1, 1_000, Validity.GOOD_TILL_CANCELED));
+        assertTrue(fillQuota(i -> new PlaceOrder("A", Side.SELL, 1, 1, Validity.GOOD_TILL_CANCELED)) > 0);
     }
 
     @Test
     void aBuyerCannotMakeEndlessPaymentsOutOfAnAsk() {
         cast.harness.advance(HOUR);
         cast.list("A", ALICE.id(), 1_000);
-        cast.call(ALICE, new PlaceOrder("A", Side.SELL, 1, 1_000, Validity.GOOD_TILL_CANCELLED));
-        assertTrue(fillQuota(i -> new PlaceOrder("A", Side.BUY, 1, 1, Validity.GOOD_TILL_CANCELLED)) > 0);
+        cast.call(ALICE, new PlaceOrder("A", Side.SELL, 1, 1_000, Validity.GOOD_TILL_CANCELED));
+        assertTrue(fillQuota(i -> new PlaceOrder("A", Side.BUY, 1, 1, Validity.GOOD_TILL_CANCELED)) > 0);
     }
 
     @Test

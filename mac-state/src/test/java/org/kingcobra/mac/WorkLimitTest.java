@@ -159,6 +159,6 @@ class WorkLimitTest {
     }
 
     private static PlaceOrder order(Side side, int quantity) {
-        return new PlaceOrder("KC", side, 7, quantity, Validity.GOOD_TILL_CANCELLED);
+        return new PlaceOrder("KC", side, 7, quantity, Validity.GOOD_TILL_CANCELED);
     }
 }

@@ -29,7 +29,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.TimeDuration;
 
-/** Apache Ratis over gRPC, without TLS and without snapshots. Each setting that differs from the default favours it. */
+/** Apache Ratis over gRPC, without TLS and without snapshots. Each setting that differs from the default favors it. */
 public final class RatisGroup implements Supplier<UnaryOperator<byte[]>>, AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final int ATTEMPTS_MAX = 600;

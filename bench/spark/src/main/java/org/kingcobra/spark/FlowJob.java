@@ -138,9 +138,9 @@ return chosen;
         labels(spark, graph.ops().connectedComponents()).createOrReplaceTempView("weak");
     }
 
-    private static Dataset<Row> labels(SparkSession spark, Graph<Object, String> labelled) {
+    private static Dataset<Row> labels(SparkSession spark, Graph<Object, String> labeled) {
         return spark.createDataFrame(
-                labelled.vertices().toJavaRDD().map(pair -> RowFactory.create(pair._1(), pair._2())),
+                labeled.vertices().toJavaRDD().map(pair -> RowFactory.create(pair._1(), pair._2())),
                 StructType.fromDDL("id LONG, label LONG"));
     }
 }

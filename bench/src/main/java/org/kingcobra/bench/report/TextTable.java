@@ -75,7 +75,7 @@ public final class TextTable {
                 "engine      " + report.engine() + "; " + placement,
                 "method      " + report.pace().windows() + " windows of "
                         + report.pace().windowMillis()
-                        + " ms after a warm-up; peers take turns window by window; ratios are of neighbouring windows",
+                        + " ms after a warm-up; peers take turns window by window; ratios are of neighboring windows",
                 "");
     }
 

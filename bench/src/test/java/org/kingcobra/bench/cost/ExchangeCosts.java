@@ -63,6 +63,6 @@ public final class ExchangeCosts {
 
     private static ByteString order(boolean buys, int quantity) {
         return NamedRequest.payloadOf(
-                new PlaceOrder("KC", buys ? Side.BUY : Side.SELL, 1, quantity, Validity.GOOD_TILL_CANCELLED));
+                new PlaceOrder("KC", buys ? Side.BUY : Side.SELL, 1, quantity, Validity.GOOD_TILL_CANCELED));
     }
 }

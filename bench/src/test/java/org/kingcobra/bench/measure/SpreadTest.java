@@ -19,14 +19,14 @@ class SpreadTest {
 
     /** The medians are 30 and 20, which would make 1.5: the pairs say that ours was never better than 1.5 and once worse. */
     @Test
-    void ratiosAreOfNeighbouringWindowsAndNotOfMedians() {
+    void ratiosAreOfNeighboringWindowsAndNotOfMedians() {
         List<Window> ours = List.of(Windows.of(30, 1), Windows.of(10, 1), Windows.of(60, 1));
         List<Window> peers = List.of(Windows.of(20, 1), Windows.of(10, 1), Windows.of(80, 1));
         assertEquals(new Spread(1, 0.75, 1.5), Spread.ofRatios(ours, peers));
     }
 
     @Test
-    void windowsWithoutANeighbourHaveNoRatio() {
+    void windowsWithoutANeighborHaveNoRatio() {
         List<Window> two = List.of(Windows.of(1, 1), Windows.of(1, 1));
         assertThrows(IllegalArgumentException.class, () -> Spread.ofRatios(two, two.subList(0, 1)));
     }

@@ -104,11 +104,11 @@ final class ServiceJson {
     }
 
     private Stream<RecordCodec<?>> rootsNear(Class<?> type) {
-        Stream<Class<?>> neighbours =
+        Stream<Class<?>> neighbors =
                 type.isRecord() || type.isSealed() || type.isEnum() ? Stream.of(type.getNestMembers()) : Stream.empty();
         return Stream.concat(
                 mounted.get().stream(),
-                neighbours.filter(Request.class::isAssignableFrom).flatMap(ServiceJson::withAnswer));
+                neighbors.filter(Request.class::isAssignableFrom).flatMap(ServiceJson::withAnswer));
     }
 
     private static Stream<RecordCodec<?>> withAnswer(Class<?> request) {

@@ -41,8 +41,8 @@ final class FaultRecordMeters {
                 times.put(
                         tagsOf(conviction.replica(), conviction.party())
                                 .and(
-                                        "offence",
-                                        Ascii.toLowerCase(conviction.offence().name()),
+                                        "offense",
+                                        Ascii.toLowerCase(conviction.offense().name()),
                                         "role",
                                         role),
                         conviction.time().getEpochSecond());

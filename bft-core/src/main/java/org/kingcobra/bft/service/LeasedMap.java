@@ -14,7 +14,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * A map whose entries clients hold on lease, such as topics or queues. Each entry has an owner, their number is bounded,
- * and an unused one expires. {@link Definition#leasedMap} makes it. The idle time counts as a delay of {@link Invocation#after} does.
+ * and an unused one expires. {@link Definition#leasedMap} makes it. The idle time counts as a delay of {@link Invocation#afterRunningTime} does.
  *
  * <p>Each party has a fixed share of the places, and each customer a fixed part of that (docs/reference/shares.md). A lease within a
  * share is displaced only after its owner is revoked. The following rules are for the keys that a group serves without a permit.
@@ -91,7 +91,11 @@ public final class LeasedMap<K, V> {
             DelayStarts delays,
             BiConsumer<Removed<K, V>, Invocation> onRemoval) {
         this.entries = entries;
-        this.leases = new Leases<>(entries.state().space(), entries.name(), SortKey.CODEC, terms);
+        this.leases = new Leases<>(
+                entries.state().space(),
+                entries.name(),
+                SortKey.CODEC,
+                new Leases.Bounds(terms.places(), terms.placesPerOwner(), terms.idleMicros(), terms.graceMicros()));
         this.unplaced = entries.sibling("$owners", ClientId.class);
         this.unplacedCounts = new ServiceMap<>(
                 entries.state(),

@@ -22,10 +22,9 @@ import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.service.LeasedMap.Terms;
 
 /**
- * The owners and the times of use of the entries of a {@link LeasedMap}, which states the rules.
+ * The owners and the times of use of the entries of a {@code LeasedMap}, which states the rules.
  *
  * @param <K> the key of a lease. It is immutable, and its order is consistent with equals
  */
@@ -35,6 +34,14 @@ final class Leases<K extends Comparable<K>> {
 
     /** See {@link Holder#partOf}. */
     private static final int USEFUL_PLACES = 16;
+
+    /**
+     * The limits on the leases. Both periods are running time.
+     *
+     * @param idleMicros after this time, an unused lease expires
+     * @param graceMicros for this time, an unused lease is safe from owners with equal stake
+     */
+    record Bounds(int places, int placesPerOwner, long idleMicros, long graceMicros) {}
 
     /** Whether a lease was granted. */
     enum Admission {
@@ -116,7 +123,7 @@ final class Leases<K extends Comparable<K>> {
         }
     }
 
-    private final Terms terms;
+    private final Bounds bounds;
     private final WorkMeter work;
     private final StorageBudget group;
     private final ReplicatedMap<K, Lease> leases;
@@ -125,8 +132,8 @@ final class Leases<K extends Comparable<K>> {
     private final ReplicatedMap<ClientId, Long> shared;
 
     /** Declares four collections in the space, whose names begin with {@code collection}. */
-    Leases(StateSpace space, String collection, Codec<K> keys, Terms terms) {
-        this.terms = terms;
+    Leases(StateSpace space, String collection, Codec<K> keys, Bounds bounds) {
+        this.bounds = bounds;
         this.work = space.work();
         this.group = space.journal().storage();
         this.leases = space.map(collection + ".leases", keys, Lease.CODEC);
@@ -146,7 +153,7 @@ final class Leases<K extends Comparable<K>> {
             K key, ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes, Predicate<ClientId> isRevoked) {
         check(!leases.contains(key), "%s has a lease already", key);
         Holder holder = group.holderOf(owner);
-        if (placesOf(owner) >= terms.placesPerOwner()) {
+        if (placesOf(owner) >= bounds.placesPerOwner()) {
             return Outcome.refused(Admission.QUOTA_EXHAUSTED);
         } else if (placesOf(owner) >= allowedPlaces(holder)) {
             return Outcome.refused(Admission.ALLOWANCE_EXHAUSTED);
@@ -155,12 +162,12 @@ final class Leases<K extends Comparable<K>> {
         boolean isShareTaken = holder.share().isPresent() && excessOf(holder) >= 0;
         if (isShareTaken) {
             displaced = newestOf(lease -> lease.sharer.equals(holder.sharer()) && isRevoked.test(lease.owner) ? 1 : 0);
-        } else if (leases.size() >= terms.places()) {
+        } else if (leases.size() >= bounds.places()) {
             displaced = holder.share().isPresent()
                     ? newestOf(this::excessOf)
                     : weakest(stakes.applyAsLong(owner) / (placesOf(owner) + 1), nowMicros, stakes);
         }
-        if (displaced.isEmpty() && (isShareTaken || leases.size() >= terms.places())) {
+        if (displaced.isEmpty() && (isShareTaken || leases.size() >= bounds.places())) {
             return Outcome.refused(isShareTaken ? Admission.SHARE_EXHAUSTED : Admission.FULL);
         }
         Optional<ClientId> formerOwner = displaced.flatMap(this::owner);
@@ -173,14 +180,14 @@ final class Leases<K extends Comparable<K>> {
 
     /** The most places of a client by its allowance. */
     long allowedPlaces(Holder holder) {
-        return holder.partOf(terms.places(), USEFUL_PLACES, group.bytesMax());
+        return holder.partOf(bounds.places(), USEFUL_PLACES, group.bytesMax());
     }
 
     /** The places in the share of a client's party. A share that is not empty has at least one. */
     long sharedPlaces(Holder holder) {
         return holder.share()
                 .filter(share -> share.numerator() > 0)
-                .map(share -> Math.max(1, share.of(terms.places())))
+                .map(share -> Math.max(1, share.of(bounds.places())))
                 .orElse(0L);
     }
 
@@ -212,7 +219,7 @@ final class Leases<K extends Comparable<K>> {
         return ranked(lease ->
                         excessOf(lease) > 0 ? stakes.applyAsLong(lease.owner) / placesOf(lease.owner) : Long.MAX_VALUE)
                 .filter(candidate -> {
-                    boolean isUnused = candidate.lease.usedMicros <= nowMicros - terms.graceMicros();
+                    boolean isUnused = candidate.lease.usedMicros <= nowMicros - bounds.graceMicros();
                     boolean isOfTheLaterHalf = candidate.lease.openedMicros >= laterHalfMicros;
                     return candidate.rank < stake ? isUnused || isOfTheLaterHalf : candidate.rank == stake && isUnused;
                 })
@@ -288,7 +295,7 @@ final class Leases<K extends Comparable<K>> {
     List<K> expired(long nowMicros, int most) {
 
         return uses.view().keySet().stream()
-                .takeWhile(use -> use.micros <= nowMicros - terms.idleMicros())
+                .takeWhile(use -> use.micros <= nowMicros - bounds.idleMicros())
                 .limit(most)
                 .map(Use::key)
                 .toList();
@@ -302,7 +309,7 @@ final class Leases<K extends Comparable<K>> {
         if (uses.size() == 0) {
             return Long.MAX_VALUE;
         }
-        return LongMath.saturatedAdd(uses.view().firstKey().micros, terms.idleMicros());
+        return LongMath.saturatedAdd(uses.view().firstKey().micros, bounds.idleMicros());
     }
 
     /** The number of leases. */

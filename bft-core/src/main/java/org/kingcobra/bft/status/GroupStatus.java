@@ -12,7 +12,6 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
@@ -114,7 +113,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
         return new GroupSize((int) voters().count());
     }
 
-    /** The history that a quorum is in, if there is one. {@link GroupConfig#withHistory} makes it the only one. */
+    /** The history that a quorum is in, if there is one. {@code GroupConfig.withHistory} makes it the only one. */
     public Optional<Digest> historyId() {
         List<Digest> named = voters().flatMap(member -> member.report().flatMap(SelfReport::historyId).stream())
                 .toList();

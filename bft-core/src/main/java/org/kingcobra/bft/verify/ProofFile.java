@@ -105,7 +105,7 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
     public static ByteString fetch(Client client, Conviction conviction, ConfigurationChain chain) {
         boolean isInherited =
                 chain.lastWith(conviction.key()).isEmpty(); // Its evidence names the group before a recovery.
-        if (isInherited || conviction.offence() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH) {
+        if (isInherited || conviction.offense() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH) {
             return untyped(client)
                     .readReceipt(AuthorityCommands.TAG, AuthorityCommands.faultRecord())
                     .file();
@@ -113,7 +113,7 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
         ByteString evidence = client.evidenceOf(conviction);
         return of(
                         new ReplicaFault(
-                                conviction.offence(),
+                                conviction.offense(),
                                 chain.replicaKey(conviction.key()).orElseThrow(),
                                 evidence),
                         chain)

@@ -40,7 +40,9 @@ public final class Diary {
             return number;
         });
         service.action(WriteAbout.class, (write, call) -> call.publish(write.subject(), new Written(0, write.text())));
-        service.action(EraseLater.class, (erase, call) -> call.after(Duration.ofSeconds(1), new Erased(erase.text())));
+        service.action(
+                EraseLater.class,
+                (erase, call) -> call.afterRunningTime(Duration.ofSeconds(1), new Erased(erase.text())));
         service.timer(Erased.class, (erased, call) -> call.publish(erased));
     }
 

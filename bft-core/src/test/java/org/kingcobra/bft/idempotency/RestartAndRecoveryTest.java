@@ -42,7 +42,8 @@ class RestartAndRecoveryTest {
             service.command(Order.class, (order, call) -> {
                 runs.incrementAndGet();
                 return new Ticket(
-                        call.nextId(), call.after(Duration.ofDays(1), order).number());
+                        call.nextId(),
+                        call.afterRunningTime(Duration.ofDays(1), order).number());
             });
             service.command(Idle.class, (idle, call) -> true);
             service.timer(Order.class, (order, call) -> {});

@@ -219,7 +219,7 @@ class RequestMetricsTest {
     }
 
     @Test
-    void aCancelledCallIsWithdrawnAndCounted() {
+    void aCanceledCallIsWithdrawnAndCounted() {
         List<CompletableFuture<Reply>> pending = new ArrayList<>();
         NotSentException withdrawn = new NotSentException("withdrawn");
         pending.add(new CallFuture<>(outcome -> {

@@ -111,14 +111,14 @@ class DueWorkTest {
         record Pong() {}
         ServiceHarness harness = ServiceHarness.with(
                 Services.mount("ping", service -> {
-                    service.action(Flood.class, (flood, call) -> call.after(Duration.ZERO, new Ping()));
-                    service.on(Pong.class, (pong, call) -> call.after(Duration.ZERO, new Ping()));
-                    service.timer(Ping.class, (ping, call) -> call.broadcast(ping));
+                    service.action(Flood.class, (flood, call) -> call.afterRunningTime(Duration.ZERO, new Ping()));
+                    service.on(Pong.class, (pong, call) -> call.afterRunningTime(Duration.ZERO, new Ping()));
+                    service.timer(Ping.class, (ping, call) -> call.advanced().broadcast(ping));
                     return service;
                 }),
                 Services.mount("pong", service -> {
-                    service.on(Ping.class, (ping, call) -> call.after(Duration.ZERO, new Pong()));
-                    service.timer(Pong.class, (pong, call) -> call.broadcast(pong));
+                    service.on(Ping.class, (ping, call) -> call.afterRunningTime(Duration.ZERO, new Pong()));
+                    service.timer(Pong.class, (pong, call) -> call.advanced().broadcast(pong));
                     return service;
                 }));
         harness.client("ann").call(new Flood(1));
@@ -132,7 +132,8 @@ class DueWorkTest {
             service.on(
                     Flood.class,
                     (flood, call) -> IntStream.range(0, flood.timers())
-                            .forEach(i -> call.inQueueOf(owner).at(Instant.ofEpochSecond(1 + i / 3), flood)));
+                            .forEach(
+                                    i -> call.advanced().inQueueOf(owner).at(Instant.ofEpochSecond(1 + i / 3), flood)));
             service.timer(Flood.class, (flood, call) -> {
                 service.spend(EnvelopeWork.CLIENT_STEPS_MAX / parts);
                 runs.add(name);
@@ -143,7 +144,7 @@ class DueWorkTest {
 
     private static ServiceHarness flooded(int timers, Mount first, Mount second) {
         ServiceHarness harness = ServiceHarness.with(first, second, Services.mount("flood", service -> {
-            service.action(Flood.class, (flood, call) -> call.broadcast(flood));
+            service.action(Flood.class, (flood, call) -> call.advanced().broadcast(flood));
             return service;
         }));
         harness.client("eve").call(new Flood(timers));
@@ -176,8 +177,9 @@ class DueWorkTest {
         ServiceHarness harness = flooded(1, owner, Services.mount("messenger", service -> {
                     service.on(
                             Flood.class,
-                            (flood, call) -> call.inQueueOf("owner").after(Duration.ZERO, flood));
-                    service.timer(Flood.class, (flood, call) -> call.deliver("owner", new Start(Duration.ZERO)));
+                            (flood, call) -> call.advanced().inQueueOf("owner").afterRunningTime(Duration.ZERO, flood));
+                    service.timer(
+                            Flood.class, (flood, call) -> call.advanced().deliver("owner", new Start(Duration.ZERO)));
                     return service;
                 }))
                 .expectingFailures();
@@ -196,8 +198,8 @@ class DueWorkTest {
             return service;
         });
         ServiceHarness harness = flooded(1, auditor, Services.mount("billing", service -> {
-                    service.on(Flood.class, (flood, call) -> call.after(Duration.ZERO, flood));
-                    service.timer(Flood.class, (flood, call) -> call.broadcast(new Start(Duration.ZERO)));
+                    service.on(Flood.class, (flood, call) -> call.afterRunningTime(Duration.ZERO, flood));
+                    service.timer(Flood.class, (flood, call) -> call.advanced().broadcast(new Start(Duration.ZERO)));
                     return service;
                 }))
                 .expectingFailures();

@@ -54,7 +54,7 @@ class FieldChangesTest {
             service.command(Add.class, (add, call) -> {
                 entries.put(new Key(add.entry().amount()), add.entry());
                 call.publish(add.entry());
-                call.after(Duration.ofHours(1), new Due(add.entry()));
+                call.afterRunningTime(Duration.ofHours(1), new Due(add.entry()));
                 return index.values().map(Map.Entry::getKey).toList();
             });
         }
@@ -93,7 +93,7 @@ class FieldChangesTest {
             service.command(Add.class, (add, call) -> {
                 entries.put(new Key(add.entry().cents()), add.entry());
                 call.publish(add.entry());
-                call.after(Duration.ofHours(1), new Due(add.entry()));
+                call.afterRunningTime(Duration.ofHours(1), new Due(add.entry()));
                 return index.values().map(Map.Entry::getKey).toList();
             });
         }

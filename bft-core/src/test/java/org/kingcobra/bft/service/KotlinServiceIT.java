@@ -43,7 +43,7 @@ class KotlinServiceIT {
                     val holds = service.map("holds", Long::class.java, Hold::class.java)
                     service.command(Hold::class.java) { hold, call ->
                         holds.put(hold.seconds, hold)
-                        call.after(Duration.ofSeconds(hold.seconds), hold.seconds)
+                        call.afterRunningTime(Duration.ofSeconds(hold.seconds), hold.seconds)
                         hold.seconds
                     }
                     service.timer(Long::class.java) { seconds, _ -> holds.remove(seconds) }

@@ -38,7 +38,7 @@ class KotlinSpellingsTest {
             service.timer(long.class, (id, call) -> call.publish(id));
             service.on(long.class, (id, call) -> expired.set(id));
             service.command(Hold.class, (hold, call) -> {
-                call.after(Duration.ZERO, hold.id());
+                call.afterRunningTime(Duration.ZERO, hold.id());
                 return expired.get();
             });
             return expired;

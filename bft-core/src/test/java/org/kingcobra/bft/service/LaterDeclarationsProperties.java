@@ -65,7 +65,7 @@ class LaterDeclarationsProperties {
                     case 0 -> texts.remove(key);
                     case 1 -> texts.from(key).clear();
                     case 2 -> texts.update(key, "", text -> text + "y");
-                    case 3 -> call.after(Duration.ofSeconds(2), new Later(key));
+                    case 3 -> call.afterRunningTime(Duration.ofSeconds(2), new Later(key));
                     default -> texts.put(key, "x".repeat(step.number()));
                 }
                 call.publish(new Stepped(key));

@@ -16,7 +16,6 @@ import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
-import org.kingcobra.bft.service.LeasedMap.Terms;
 import org.kingcobra.bft.service.Leases.Admission;
 import org.kingcobra.bft.service.Leases.Outcome;
 
@@ -26,7 +25,8 @@ class LeasesTest {
 
     private final StateSpace space = new StateSpace("space", new Journal());
     private final Map<ClientId, Long> stakes = new TreeMap<>();
-    private final Leases<String> leases = new Leases<>(space, "places", Codec.STRING, new Terms(4, 3, 1_000, 100));
+    private final Leases<String> leases =
+            new Leases<>(space, "places", Codec.STRING, new Leases.Bounds(4, 3, 1_000, 100));
 
     private static ClientId client(long number) {
         return new ClientId(ByteString.copyFrom(new byte[24]).concat(ByteString.copyFrom(Longs.toByteArray(number))));

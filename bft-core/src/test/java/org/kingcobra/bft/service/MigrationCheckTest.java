@@ -57,7 +57,8 @@ class MigrationCheckTest {
                             invoices.get(due.id()).orElseThrow().price().amount());
             service.action(Issue.class, (issue, call) -> {
                 invoices.put(issue.invoice().id(), issue.invoice());
-                call.after(Duration.ofMinutes(1), new Reminder(issue.invoice().id(), Optional.empty()));
+                call.afterRunningTime(
+                        Duration.ofMinutes(1), new Reminder(issue.invoice().id(), Optional.empty()));
             });
             additions.accept(service);
             return invoices;

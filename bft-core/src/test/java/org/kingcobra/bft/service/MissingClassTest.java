@@ -56,7 +56,7 @@ class MissingClassTest {
     private static Object till(Definition service) {
         service.command(Plain.class, (plain, call) -> fail(plain.form()));
         service.query(Ask.class, ask -> fail(0));
-        service.action(Later.class, (later, call) -> call.after(Duration.ofSeconds(1), new Due()));
+        service.action(Later.class, (later, call) -> call.afterRunningTime(Duration.ofSeconds(1), new Due()));
         service.timer(Due.class, (due, call) -> fail(0));
         service.event(Announced.class);
         service.action(Announce.class, (announce, call) -> call.publish(new Announced()));

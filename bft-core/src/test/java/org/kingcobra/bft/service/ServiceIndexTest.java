@@ -95,7 +95,7 @@ class ServiceIndexTest {
         ServiceIndex<Long, Long, Invoice> index = service.index(invoices, "amount", Long.class, Invoice::amount);
         service.query(
                 WithAmount.class, query -> index.withKey(query.amount()).keys().toList());
-        service.action(RemoveSoon.class, (remove, call) -> call.after(Duration.ZERO, remove));
+        service.action(RemoveSoon.class, (remove, call) -> call.afterRunningTime(Duration.ZERO, remove));
         service.timer(
                 RemoveSoon.class,
                 (remove, call) -> index.withKey(remove.amount()).clear());

@@ -127,7 +127,7 @@ class TimersTest {
 
     @Test
     void aDelayCountsFromTheNextReadingOfARunningClock() {
-        act(call -> call.after(Duration.ofSeconds(3), new Due("")));
+        act(call -> call.afterRunningTime(Duration.ofSeconds(3), new Due("")));
         runsAt(1_900);
         group = group.restoredCopy();
         assertEquals(List.of(0, 0, 1), List.of(runsAt(3_000), runsAt(4_899), runsAt(4_900)));
@@ -166,7 +166,7 @@ class TimersTest {
 
     @Test
     void anOutageStopsADelayButNotTheCalendar() {
-        act(call -> call.after(Duration.ofSeconds(3), new Due("after ")));
+        act(call -> call.afterRunningTime(Duration.ofSeconds(3), new Due("after ")));
         act(call -> call.at(START.plusSeconds(4), new Due("at ")));
         runsAt(3_600_000);
         assertRuns("at 2027-03-26T13:00:04+01:00");
@@ -176,7 +176,7 @@ class TimersTest {
 
     @Test
     void aDelayKeepsItsRestThroughSeveralOutages() {
-        act(call -> ids.add(call.after(Duration.ofMinutes(30), new Due(""))));
+        act(call -> ids.add(call.afterRunningTime(Duration.ofMinutes(30), new Due(""))));
         for (int outage = 0; outage < 2; outage++) {
             group.advance(Duration.ofMinutes(10));
             group.advanceTo(group.agreedTime().plus(Duration.ofHours(1)));
@@ -192,7 +192,7 @@ class TimersTest {
 
     @Test
     void aDelayThatALateTimerSetsStartsAtThePresent() {
-        handler = call -> call.after(Duration.ofMinutes(10), new Due("next "));
+        handler = call -> call.afterRunningTime(Duration.ofMinutes(10), new Due("next "));
         act(call -> call.at(START.plusSeconds(60), new Due("")));
         group.advanceTo(START.plusSeconds(3_600));
         group.advance(Duration.ofMinutes(10));
@@ -210,9 +210,9 @@ class TimersTest {
     }
 
     @Test
-    void aLongDelayAssumesTheGreatestAgeAndCanBeCancelledMeanwhile() {
-        act(call -> ids.add(call.after(Duration.ofHours(1), new Due(""))));
-        act(call -> call.after(Duration.ofHours(1), new Due("")));
+    void aLongDelayAssumesTheGreatestAgeAndCanBeCanceledMeanwhile() {
+        act(call -> ids.add(call.afterRunningTime(Duration.ofHours(1), new Due(""))));
+        act(call -> call.afterRunningTime(Duration.ofHours(1), new Due("")));
         assertEquals(List.of(0, 0), List.of(runsAt(200), runsUntil(3_604_999)));
         act(call -> call.cancel(ids.get(0)));
         assertEquals(1, runsAt(3_605_000));
@@ -232,7 +232,7 @@ class TimersTest {
             call.require(call.now().isAfter(START.plusSeconds(1)), Refusal.NOT_YET);
             call.call(new Pay());
         };
-        act(call -> call.after(Duration.ofSeconds(1), new Due("")));
+        act(call -> call.afterRunningTime(Duration.ofSeconds(1), new Due("")));
         group.advance(Duration.ofDays(1));
         assertRuns("2027-03-26T13:00:01+01:00");
         assertEquals(7, group.refusedTimers().size());
@@ -241,7 +241,7 @@ class TimersTest {
     @Test
     void aTemporaryRefusalThatLastsCountsAsAFailure() {
         handler = call -> call.require(false, Refusal.NOT_YET);
-        act(call -> call.after(Duration.ZERO, new Due("")));
+        act(call -> call.afterRunningTime(Duration.ZERO, new Due("")));
         for (int failures : List.of(0, 11)) {
             group.advance(Duration.ofMinutes(10));
             assertEquals(
@@ -253,7 +253,7 @@ class TimersTest {
     @Test
     void aFinalRefusalIsReported() {
         handler = call -> call.require(false, Refusal.NO, "no money");
-        act(call -> call.after(Duration.ofSeconds(1), new Due("")));
+        act(call -> call.afterRunningTime(Duration.ofSeconds(1), new Due("")));
         group.advance(Duration.ofDays(1));
         String message =
                 requireNonNull(Iterables.getOnlyElement(group.refusedTimers())).message();

@@ -85,7 +85,7 @@ class TypedServiceTest {
                 heard.update(old -> old + 1);
             });
             service.command(Buy.class, this::buy);
-            service.command(Remind.class, (remind, call) -> call.after(remind.delay(), remind.due()));
+            service.command(Remind.class, (remind, call) -> call.afterRunningTime(remind.delay(), remind.due()));
             service.action(Forget.class, (forget, call) -> call.cancel(forget.timer()));
             service.action(Spin.class, (spin, call) -> call.call(spin));
             service.event(Due.class);
@@ -99,7 +99,7 @@ class TypedServiceTest {
         private long buy(Buy buy, Invocation call) {
             long id = call.nextId();
             log.put(id, "bought");
-            call.after(Duration.ofSeconds(1), new Due("delivered", Ending.WELL));
+            call.afterRunningTime(Duration.ofSeconds(1), new Due("delivered", Ending.WELL));
             try {
                 call.call(new Credit("alice", -buy.price()));
             } catch (RefusedException e) {

@@ -27,12 +27,12 @@ import org.kingcobra.bft.testing.ServiceHarness;
 @SuppressWarnings("SameNameButDifferent") // Each release has its own records, under the same names.
 class TypedUpgradeTest {
     static final class Old {
-        enum Colour {
+        enum Color {
             RED,
             GREEN
         }
 
-        record Note(String text, Colour colour) {}
+        record Note(String text, Color color) {}
 
         record Write(String key, Note note) implements Command<Note> {}
 
@@ -47,14 +47,14 @@ class TypedUpgradeTest {
 
     /** Its handler asks for no version, although it uses all that version 2 adds. */
     static final class New {
-        enum Colour {
+        enum Color {
             RED,
             GREEN,
             @Since(2)
             BLUE
         }
 
-        record Note(String text, Colour colour, @Since(2) Optional<ClientId> author) {}
+        record Note(String text, Color color, @Since(2) Optional<ClientId> author) {}
 
         record Write(String key, Note note) implements Command<Note> {}
 
@@ -72,10 +72,10 @@ class TypedUpgradeTest {
             service.since(2).timer(Fade.class, (fade, call) -> notes.remove(fade.key()));
             service.event(Written.class);
             service.command(Write.class, (write, call) -> {
-                Note signed = new Note(write.note().text(), write.note().colour(), Optional.of(call.client()));
+                Note signed = new Note(write.note().text(), write.note().color(), Optional.of(call.client()));
                 notes.put(write.key(), signed);
                 counts.update(write.key(), 0L, old -> old + 1);
-                call.after(Duration.ofDays(1), new Fade(write.key()));
+                call.afterRunningTime(Duration.ofDays(1), new Fade(write.key()));
                 call.publish(new Written(write.key()));
                 return signed;
             });
@@ -83,12 +83,12 @@ class TypedUpgradeTest {
     }
 
     static final class Careless {
-        enum Colour {
+        enum Color {
             GREEN,
             RED
         }
 
-        record Note(String text, Colour colour) {}
+        record Note(String text, Color color) {}
 
         record Write(String key, Note note) implements Command<Note> {}
 
@@ -111,8 +111,8 @@ class TypedUpgradeTest {
         return harness;
     }
 
-    private static New.Write write(New.Colour colour, Optional<ClientId> author) {
-        return new New.Write("k", new New.Note("text", colour, author));
+    private static New.Write write(New.Color color, Optional<ClientId> author) {
+        return new New.Write("k", new New.Note("text", color, author));
     }
 
     @Test
@@ -121,9 +121,9 @@ class TypedUpgradeTest {
         ServiceHarness newer = older.restoredCopy(NEW);
         List<String> statuses = new ArrayList<>();
         for (Request<?> request : List.of(
-                write(New.Colour.GREEN, Optional.empty()),
-                write(New.Colour.BLUE, Optional.empty()),
-                write(New.Colour.RED, Optional.of(ALICE.id())),
+                write(New.Color.GREEN, Optional.empty()),
+                write(New.Color.BLUE, Optional.empty()),
+                write(New.Color.RED, Optional.of(ALICE.id())),
                 new New.Count("k"))) {
             Reply reply = older.execute(ALICE, NamedRequest.TAG, NamedRequest.payloadOf(request));
             assertEquals(reply, newer.execute(ALICE, NamedRequest.TAG, NamedRequest.payloadOf(request)));
@@ -141,8 +141,8 @@ class TypedUpgradeTest {
         Client alice = harness.client(ALICE);
         assertEquals(
                 Optional.of(ALICE.id()),
-                alice.call(write(New.Colour.BLUE, Optional.empty())).author());
-        Old.Note note = new Old.Note("old", Old.Colour.GREEN);
+                alice.call(write(New.Color.BLUE, Optional.empty())).author());
+        Old.Note note = new Old.Note("old", Old.Color.GREEN);
         assertEquals(note, alice.call(new Old.Write("k", note)));
         assertEquals(2, alice.call(new New.Count("k")));
         assertEquals(2, harness.events().size());
@@ -151,7 +151,7 @@ class TypedUpgradeTest {
     @Test
     void newCodeTakesOverTheStateOfTheOld() {
         ServiceHarness older = inFirstVersion(OLD);
-        older.client(ALICE).call(new Old.Write("k", new Old.Note("old", Old.Colour.GREEN)));
+        older.client(ALICE).call(new Old.Write("k", new Old.Note("old", Old.Color.GREEN)));
         ServiceHarness newer = older.restoredCopy(NEW);
         newer.switchTo(NEW.tag(), 2);
         assertEquals(0, newer.client(ALICE).call(new New.Count("k")));

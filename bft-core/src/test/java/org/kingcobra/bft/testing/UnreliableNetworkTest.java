@@ -63,7 +63,7 @@ class UnreliableNetworkTest {
             return total.get();
         });
         service.timer(Due.class, (due, call) -> call.publish(new Added(total.update(old -> old + 1))));
-        service.action(AddLater.class, (add, call) -> call.after(Duration.ofSeconds(10), new Due()));
+        service.action(AddLater.class, (add, call) -> call.afterRunningTime(Duration.ofSeconds(10), new Due()));
         service.action(Crash.class, (crash, call) -> {
             throw new IllegalStateException("a bug");
         });
@@ -156,7 +156,7 @@ class UnreliableNetworkTest {
     }
 
     @Test
-    void aCancelledCommandIsIndeterminateAndCanBeRetried() {
+    void aCanceledCommandIsIndeterminateAndCanBeRetried() {
         Client client = network.pendingFutures().client("a");
         CompletableFuture<Answer<Long>> call = client.submit(new Add());
         call.cancel(false);

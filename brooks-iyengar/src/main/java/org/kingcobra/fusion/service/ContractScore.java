@@ -4,8 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Statuses;
-import org.kingcobra.bft.model.Cusum;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Cusum;
+import org.kingcobra.bft.math.Rational;
 
 /**
  * One sensor's score in a CUSUM test of its <i>contract</i>, which is the promise that its intervals contain the true

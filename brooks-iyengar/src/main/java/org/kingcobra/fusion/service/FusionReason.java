@@ -36,7 +36,7 @@ enum FusionReason implements Reason {
     }
 
     /** Registers these reasons with {@link Statuses}. */
-    public static final class Catalog implements Statuses.Catalogue {
+    public static final class Catalog implements Statuses.Catalog {
         @Override
         public List<Reason> reasons() {
             return List.of(values());

@@ -245,7 +245,8 @@ final class FusionState {
     private int forgetOldest(Channel channel, long next, int kept, Invocation call) {
         ClientId owner = channel.config().owner();
         int keptMax = FusionLimits.keptResultsMax(channel.sensorCount(), channelsByOwner.getOrDefault(owner, 1));
-        if (kept > FusionLimits.KEPT_RESULTS_MIN && call.withoutQuota(owner, call::exceedsSoftQuota)) {
+        if (kept > FusionLimits.KEPT_RESULTS_MIN
+                && call.advanced().withoutQuota(owner, call.advanced()::exceedsSoftQuota)) {
             // Old results must not fill the owner's quota, which would stop its channels for good.
             keptMax = Math.min(keptMax, Math.max(FusionLimits.KEPT_RESULTS_MIN, kept - 2));
         }

@@ -8,7 +8,7 @@ import static org.kingcobra.fusion.service.ContractScore.START;
 import static org.kingcobra.fusion.service.ContractScore.TEST;
 
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.Cusum;
+import org.kingcobra.bft.math.Cusum;
 
 /** The contract test of docs/internals/fusion-derivations.md#the-alarm, step by step. */
 class ContractScoreTest {

@@ -30,13 +30,13 @@ class RelayedReadingsTest {
         Relayer(Definition service) {
             service.action(Relay.class, (relay, call) -> {
                 if (relay.isDelayed()) {
-                    call.after(Duration.ZERO, relay);
+                    call.afterRunningTime(Duration.ZERO, relay);
                 } else {
                     call.call(relay.readings());
                 }
             });
             service.timer(Relay.class, (relay, call) -> call.call(relay.readings()));
-            service.action(ShowLater.class, (later, call) -> call.after(Duration.ZERO, later));
+            service.action(ShowLater.class, (later, call) -> call.afterRunningTime(Duration.ZERO, later));
             service.timer(ShowLater.class, (later, call) -> call.call(later.show()));
         }
     }

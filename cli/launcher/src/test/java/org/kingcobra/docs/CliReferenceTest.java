@@ -129,7 +129,7 @@ class CliReferenceTest {
     }
 
     @Test
-    void aMisspeltCommandOrOptionGetsASuggestion() {
+    void aMisspelledCommandOrOptionGetsASuggestion() {
         assertTrue(printed("staus").contains("Did you mean: kingcobra status"));
         assertTrue(printed("govern", "aprove", "1").contains("Did you mean: govern approve"));
         assertTrue(printed("init", "--dir", "unused", "--replica", "4").contains("Possible solutions: --replicas"));

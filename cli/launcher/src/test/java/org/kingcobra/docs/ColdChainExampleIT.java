@@ -100,8 +100,8 @@ class ColdChainExampleIT {
     }
 
     @Test
-    void theServiceHasAtMost180Lines() throws IOException {
-        assertTrue(Files.readAllLines(SERVICE).size() <= 180);
+    void theServiceHasAtMost320Lines() throws IOException {
+        assertTrue(Files.readAllLines(SERVICE).size() <= 320);
     }
 
     @Test

@@ -55,7 +55,7 @@ class ExplainAChargeIT {
             });
             service.action(Subscribe.class, (subscribe, call) -> {
                 call.call(new Money.Hold(owner.get(), 100, "key deposit"));
-                call.after(Duration.ZERO, new Charge("monthly"));
+                call.afterRunningTime(Duration.ZERO, new Charge("monthly"));
             });
             service.timer(
                     Charge.class,

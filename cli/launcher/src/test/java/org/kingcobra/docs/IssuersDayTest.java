@@ -155,7 +155,7 @@ class IssuersDayTest {
                 long difference = bill.cents() - bills.getOrDefault(bill.id(), 0L);
                 bills.put(bill.id(), bill.cents());
                 unsettled.update(bill.id(), 0L, cents -> cents + difference);
-                call.after(Duration.ZERO, bill.id());
+                call.afterRunningTime(Duration.ZERO, bill.id());
             });
             service.timer(BillId.class, this::settle);
         }

@@ -78,7 +78,7 @@ final class HistorySample {
                 staff.put(number, new Staff("person " + Math.abs(number), call.nextId() % 100));
             }
             hired.update(old -> old + hire.count());
-            call.after(Duration.ZERO, new Retired(hire.first()));
+            call.afterRunningTime(Duration.ZERO, new Retired(hire.first()));
             service.spend(EnvelopeWork.CLIENT_STEPS_MAX / 8);
             return staff.size();
         });

@@ -62,7 +62,7 @@ class SignedReasonsTest {
     @Test
     void theNamesOfReasonsAreUniqueAndNeverChange() throws IOException {
         List<Reason> reasons = new ArrayList<>(List.of(CoreReason.values()));
-        ServiceLoader.load(Statuses.Catalogue.class).forEach(module -> reasons.addAll(module.reasons()));
+        ServiceLoader.load(Statuses.Catalog.class).forEach(module -> reasons.addAll(module.reasons()));
         Set<String> names = new TreeSet<>();
         reasons.forEach(reason -> assertTrue(names.add(reason.name()), "Two modules have the reason " + reason.name()));
         if (Boolean.getBoolean("kingcobra.renew")) {

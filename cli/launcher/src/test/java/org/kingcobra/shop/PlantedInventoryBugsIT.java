@@ -29,7 +29,7 @@ class PlantedInventoryBugsIT {
     private static final Path SOURCES = Path.of("../../cli/tools/src/main/java/org/kingcobra/shop");
     private static final Path TESTS = Path.of("src", "test", "java", "org", "kingcobra", "shop");
     private static final String FIELD = "private final ServiceMap<String, Stock> stock;";
-    private static final String DEADLINE = "call.after(reserve.time(), new Deadline(id));";
+    private static final String DEADLINE = "call.afterRunningTime(reserve.time(), new Deadline(id));";
 
     @TempDir
     private Path folder;

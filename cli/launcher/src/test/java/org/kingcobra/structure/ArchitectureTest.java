@@ -64,7 +64,7 @@ class ArchitectureTest {
     private static final String LIBRARIES = "bft.. http.. sim.. advice.. bench.load.. " + SERVICES;
 
     /** The code of bft-core that must give equal effects for equal input, on every replica. */
-    private static final String REPLICATED_CORE = "bft bft.model bft.status bft.schema bft.service bft.time "
+    private static final String REPLICATED_CORE = "bft bft.model bft.math bft.status bft.schema bft.service bft.time "
             + "bft.idempotency bft.verify bft.membership bft.authority bft.internal.codec bft.internal.message "
             + "bft.internal.order bft.internal.pool bft.internal.storage.. bft.internal.execution "
             + "bft.internal.execution.governance bft.internal.execution.session bft.internal.execution.envelope "
@@ -94,6 +94,7 @@ class ArchitectureTest {
             status: membership
             wire:
             model:
+            math:
             crypto:
             state: wire
             membership: wire
@@ -388,7 +389,7 @@ class ArchitectureTest {
                 words(allowed + " org.jspecify.. " + ROOT + name).toArray(String[]::new));
         forbid(
                 in(name),
-                not(usable.or(named(ROOT + "bft.model.Rational")))
+                not(usable.or(named(ROOT + "bft.math.Rational")))
                         .and(describe(
                                 "are no primitives",
                                 type -> !type.getBaseComponentType().isPrimitive())));

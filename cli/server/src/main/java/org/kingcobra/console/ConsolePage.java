@@ -226,7 +226,7 @@ public final class ConsolePage {
                 + "'";
     }
 
-    /** A browser hashes the text after it has normalised the line ends. */
+    /** A browser hashes the text after it has normalized the line ends. */
     private static String resource(String name) {
         try {
             return Resources.toString(Resources.getResource(ConsolePage.class, name), UTF_8)

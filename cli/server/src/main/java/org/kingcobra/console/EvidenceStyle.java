@@ -3,7 +3,7 @@ package org.kingcobra.console;
 import java.util.Locale;
 import org.kingcobra.bft.service.EvidenceClass;
 
-/** The look and the words of the three kinds of evidence. Each has a colour and a shape of its own. */
+/** The look and the words of the three kinds of evidence. Each has a color and a shape of its own. */
 enum EvidenceStyle {
     PROOF("Proof", "Code has verified the evidence."),
     STATISTICS("Statistics", "A statistical test raised an alarm, which can be false."),

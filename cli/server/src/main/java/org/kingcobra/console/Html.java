@@ -71,7 +71,7 @@ public final class Html {
         return new Html(markup);
     }
 
-    /** A table whose rows become labelled lines on a narrow screen. Cells are values as in {@link #of}. */
+    /** A table whose rows become labeled lines on a narrow screen. Cells are values as in {@link #of}. */
     public static Html table(List<String> columns, List<? extends List<?>> rows) {
         return table("", columns, rows.stream().map(cells -> of("<tr>{}</tr>", cells(columns, cells))));
     }

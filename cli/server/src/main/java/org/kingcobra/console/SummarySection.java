@@ -186,7 +186,7 @@ final class SummarySection {
                 .map(conviction -> new Charged(
                         conviction.key(),
                         "faulty replica",
-                        Html.of("{}; {}", conviction.describeOffence(), ReplicaSection.consequence(record, conviction)),
+                        Html.of("{}; {}", conviction.describeOffense(), ReplicaSection.consequence(record, conviction)),
                         "conviction-" + conviction.number()))
                 .toList();
     }

@@ -48,7 +48,7 @@ final class TreeSection {
         layOut(0);
         return Html.of(
                 """
-                <svg viewBox='-2200 -2200 4400 4400' role='img' aria-label='The reporting tree, with its root in the centre'><path class='edges' d='{}'/>{}</svg>
+                <svg viewBox='-2200 -2200 4400 4400' role='img' aria-label='The reporting tree, with its root in the center'><path class='edges' d='{}'/>{}</svg>
                 <figcaption><span class='kind plain'>not suspended</span> <span class='kind proof'>proof</span> <span class='kind statistics'>statistics</span></figcaption>""",
                 IntStream.range(1, tree.size())
                         .mapToObj(child -> "M" + point(ReportingTree.parent(child)) + "L" + point(child)),

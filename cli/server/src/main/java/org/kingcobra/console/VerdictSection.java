@@ -126,7 +126,7 @@ final class VerdictSection {
                 "<details class='verdict' id='conviction-{}'><summary>{}<span>{}{}</span>{}</summary><dl>{}</dl></details>\n",
                 conviction.number(),
                 names.unlinked(conviction.key()),
-                conviction.describeOffence(),
+                conviction.describeOffense(),
                 Html.when(conviction.lift().isPresent(), " <span class='badge'>lifted</span>"),
                 conviction.time(),
                 Stream.of(

@@ -2,7 +2,7 @@ package org.kingcobra.console;
 
 import java.util.List;
 
-/** The warnings at the top of the overview. They have none of the colours of evidence, because they accuse nobody. */
+/** The warnings at the top of the overview. They have none of the colors of evidence, because they accuse nobody. */
 record WarningList(ShareSection shares, ServiceHealth health, KeyNames names) {
     private static final int SHOWN = 2;
 

@@ -19,7 +19,7 @@ import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.court.client.Litigant;
 
-/** Runs the library's own programs of arbiters and litigants. The demo adds only the arbiters' judgement. */
+/** Runs the library's own programs of arbiters and litigants. The demo adds only the arbiters' judgment. */
 final class CourtPrograms {
     /** A seller that is no cheat gives the price of a defect back. */
     static final Litigant.Policy CONCEDES_DEFECTS = new Litigant.Policy() {

@@ -42,7 +42,7 @@ public record CurveChart(
         }
     }
 
-    /** A line through at least one point. Lines with the same colour number have the same colour. */
+    /** A line through at least one point. Lines with the same color number have the same color. */
     public record Curve(String name, int color, boolean isDashed, List<Point> points) {}
 
     /** Maps the values from low to high onto the pixels from start to end. An axis that begins at 0 is linear. */

@@ -95,7 +95,7 @@ final class Svg {
                 : rounded.movePointLeft(exponent / 3 * 3).toPlainString() + "kMGTPE".charAt(exponent / 3 - 1);
     }
 
-    /** Moves labels apart until neighbours keep a gap. They keep their order and stay within the limits. */
+    /** Moves labels apart until neighbors keep a gap. They keep their order and stay within the limits. */
     static double[] spread(double[] wanted, double gap, double top, double bottom) {
         int[] order = IntStream.range(0, wanted.length)
                 .boxed()

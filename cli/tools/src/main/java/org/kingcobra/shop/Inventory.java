@@ -34,7 +34,7 @@ public final class Inventory {
             call.require(reserve.amount() > 0, Refusal.NOT_POSITIVE);
             call.require(stockOf(reserve.sku()).free() >= reserve.amount(), Refusal.OUT_OF_STOCK);
             long id = call.nextId();
-            TimerId timer = call.after(reserve.time(), new Deadline(id)); // in the group's agreed time
+            TimerId timer = call.afterRunningTime(reserve.time(), new Deadline(id)); // in the group's agreed time
             Hold hold = new Hold(id, call.client(), reserve.sku(), reserve.amount(), timer);
             holds.put(id, hold);
             change(hold.sku(), -hold.amount(), hold.amount());

@@ -78,7 +78,7 @@ public final class PaidInventory {
         Reservation reservation = new Reservation(paid.escrow(), call.client(), reserve.sku(), reserve.amount());
         reservations.put(reservation.payment(), reservation);
         // The escrow has no deadline of its own, so this timer must end it.
-        call.after(reserve.time(), new Expired(reservation));
+        call.afterRunningTime(reserve.time(), new Expired(reservation));
         return reservation;
     }
 

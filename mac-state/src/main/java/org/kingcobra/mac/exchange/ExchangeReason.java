@@ -21,7 +21,7 @@ enum ExchangeReason implements Reason {
     }
 
     /** Registers these reasons with {@link Statuses}. */
-    public static final class Catalogue implements Statuses.Catalogue {
+    public static final class Catalog implements Statuses.Catalog {
         @Override
         public List<Reason> reasons() {
             return List.of(values());

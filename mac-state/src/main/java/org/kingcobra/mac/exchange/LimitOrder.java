@@ -29,7 +29,7 @@ public record LimitOrder(long id, ClientId owner, String symbol, Side side, long
 
     /** The treatment of the part of an order that does not trade at once. FIX calls it the time in force. */
     public enum Validity {
-        GOOD_TILL_CANCELLED,
+        GOOD_TILL_CANCELED,
         IMMEDIATE_OR_CANCEL
     }
 

@@ -96,7 +96,7 @@ public final class OrderBook {
             // A search from the start would pay again for each removed entry that it has passed.
             next = crossing.after(Priority.of(best)).values().findFirst();
         }
-        boolean rests = left > 0 && next.isEmpty() && validity == Validity.GOOD_TILL_CANCELLED;
+        boolean rests = left > 0 && next.isEmpty() && validity == Validity.GOOD_TILL_CANCELED;
         setQuantity(order, rests ? left : 0);
         return new Placement(order, fills, rests);
     }

@@ -2,9 +2,9 @@ package org.kingcobra.mac.exchange;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.Asset;
-import org.kingcobra.mac.exchange.CapitalisationIndex.Constituent;
+import org.kingcobra.mac.exchange.CapitalizationIndex.Constituent;
 
 /**
  * A listed {@link Asset}. A share is that asset's smallest unit.

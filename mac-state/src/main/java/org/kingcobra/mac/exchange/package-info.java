@@ -3,7 +3,7 @@
  *
  * <p>Start with {@link StockExchange}. It matches orders in an {@link OrderBook} with price-time priority, and settles
  * two assets of the ledger against each other atomically. Clients send the {@link ExchangeRequests}, and
- * {@link CapitalisationIndex} computes a stock index.
+ * {@link CapitalizationIndex} computes a stock index.
  *
  * <p>The exchange requires a {@link org.kingcobra.mac.Ledger} in the same group. See
  * {@code docs/explanation/ledger.md#the-stock-exchange}.

@@ -47,7 +47,7 @@ class OrderBookProperties {
                 left--;
             }
         }
-        boolean rests = left > 0 && validity == Validity.GOOD_TILL_CANCELLED;
+        boolean rests = left > 0 && validity == Validity.GOOD_TILL_CANCELED;
         if (rests) {
             book.add(order.withQuantity(left));
         }
@@ -84,7 +84,7 @@ class OrderBookProperties {
                     random.nextBoolean() ? Side.BUY : Side.SELL,
                     1L + random.nextInt(4),
                     1L + random.nextInt(5));
-            Validity validity = random.nextInt(5) == 0 ? Validity.IMMEDIATE_OR_CANCEL : Validity.GOOD_TILL_CANCELLED;
+            Validity validity = random.nextInt(5) == 0 ? Validity.IMMEDIATE_OR_CANCEL : Validity.GOOD_TILL_CANCELED;
             assertEquals(bruteForce(model, order, validity), book.place(order, validity, new OrderBook.Clearing() {}));
             if (!model.isEmpty() && random.nextInt(6) == 0) {
                 LimitOrder gone = model.remove(random.nextInt(model.size()));

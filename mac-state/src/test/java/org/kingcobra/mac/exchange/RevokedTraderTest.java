@@ -85,6 +85,6 @@ class RevokedTraderTest {
     }
 
     private static PlaceOrder order(Side side, long price, long quantity) {
-        return new PlaceOrder("A", side, price, quantity, Validity.GOOD_TILL_CANCELLED);
+        return new PlaceOrder("A", side, price, quantity, Validity.GOOD_TILL_CANCELED);
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.mac.exchange.LimitOrder.Validity.GOOD_TILL_CANCELLED;
+import static org.kingcobra.mac.exchange.LimitOrder.Validity.GOOD_TILL_CANCELED;
 import static org.kingcobra.mac.exchange.LimitOrder.Validity.IMMEDIATE_OR_CANCEL;
 
 import com.google.protobuf.ByteString;
@@ -35,10 +35,10 @@ import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Asset;
@@ -108,11 +108,11 @@ class StockExchangeTest {
 
     private CompletableFuture<Answer<Placement>> buy(Identity sender, int price, int quantity) {
         mint(sender, 5L * price * quantity);
-        return as(sender).submit(new PlaceOrder("KC", Side.BUY, price, quantity, GOOD_TILL_CANCELLED));
+        return as(sender).submit(new PlaceOrder("KC", Side.BUY, price, quantity, GOOD_TILL_CANCELED));
     }
 
     private CompletableFuture<Answer<Placement>> sell(Identity sender, int price, int quantity) {
-        return as(sender).submit(new PlaceOrder("KC", Side.SELL, price, quantity, GOOD_TILL_CANCELLED));
+        return as(sender).submit(new PlaceOrder("KC", Side.SELL, price, quantity, GOOD_TILL_CANCELED));
     }
 
     private static Placement published(Placement trade) {
@@ -127,7 +127,7 @@ class StockExchangeTest {
     }
 
     private void askOneShareOften(int times) {
-        PlaceOrder ask = new PlaceOrder("KC", Side.SELL, 1, 1, GOOD_TILL_CANCELLED);
+        PlaceOrder ask = new PlaceOrder("KC", Side.SELL, 1, 1, GOOD_TILL_CANCELED);
         replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(times, NamedRequest.payloadOf(ask)))
                 .forEach(Reply::orThrow);
     }
@@ -153,8 +153,8 @@ class StockExchangeTest {
         replica.client(ISSUER).call(new LedgerCommands.MintAmount(1_000_000, ANN.id()));
         refused(
                 ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
-                as(ISSUER).submit(new PlaceOrder("KC", Side.SELL, 201, 1_000, GOOD_TILL_CANCELLED)));
-        done(as(ANN).submit(new PlaceOrder("KC", Side.BUY, 200, 1_000, GOOD_TILL_CANCELLED)));
+                as(ISSUER).submit(new PlaceOrder("KC", Side.SELL, 201, 1_000, GOOD_TILL_CANCELED)));
+        done(as(ANN).submit(new PlaceOrder("KC", Side.BUY, 200, 1_000, GOOD_TILL_CANCELED)));
         done(sell(ISSUER, 200, 333));
         done(sell(ISSUER, 200, 667));
         assertEquals(1_000_000, ledger().balance(ISSUER.id()));
@@ -191,7 +191,7 @@ class StockExchangeTest {
                 continue;
             }
             LimitOrder order = answer.orThrow().order();
-            assertEquals(OrderBookProperties.bruteForce(model, order, GOOD_TILL_CANCELLED), answer.orThrow());
+            assertEquals(OrderBookProperties.bruteForce(model, order, GOOD_TILL_CANCELED), answer.orThrow());
             money.merge(sender.id(), order.buys() ? 5L * price * quantity : 0, Long::sum);
             for (LimitOrder fill : answer.orThrow().fills()) {
                 for (LimitOrder party : List.of(order, fill)) {
@@ -258,14 +258,14 @@ class StockExchangeTest {
         Digest before = replica.stateRoots().get(StockExchange.NAME);
         refused(
                 LedgerStatus.INSUFFICIENT_FUNDS,
-                as(BOB).submit(new PlaceOrder("KC", Side.BUY, 1, 1, GOOD_TILL_CANCELLED)));
+                as(BOB).submit(new PlaceOrder("KC", Side.BUY, 1, 1, GOOD_TILL_CANCELED)));
         refused(
                 LedgerStatus.INSUFFICIENT_FUNDS,
                 as(ANN).submit(new PlaceOrder("KC", Side.BUY, 1, 2, IMMEDIATE_OR_CANCEL)));
         refused(LedgerStatus.INSUFFICIENT_FUNDS, sell(ISSUER, 1, 999));
         refused(
                 ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
-                as(ISSUER).submit(new PlaceOrder("KC", Side.SELL, Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED)));
+                as(ISSUER).submit(new PlaceOrder("KC", Side.SELL, Long.MAX_VALUE, 2, GOOD_TILL_CANCELED)));
         assertThrows(IllegalArgumentException.class, () -> sell(ISSUER, 1, -1));
         assertThrows(IllegalArgumentException.class, () -> as(ANN).submit(new OrdersOf("KC", Side.BUY, -1)));
         assertEquals(before, replica.stateRoots().get(StockExchange.NAME));
@@ -309,8 +309,8 @@ class StockExchangeTest {
         as(ISSUER).call(new Money.Pay(ANN.id(), 100).in("KC"));
         mint(ANN, 100);
 
-        as(ANN).call(new PlaceOrder("GO", Side.BUY, 3, 2, GOOD_TILL_CANCELLED));
-        as(ISSUER).call(new PlaceOrder("GO", Side.SELL, 3, 5, GOOD_TILL_CANCELLED));
+        as(ANN).call(new PlaceOrder("GO", Side.BUY, 3, 2, GOOD_TILL_CANCELED));
+        as(ISSUER).call(new PlaceOrder("GO", Side.SELL, 3, 5, GOOD_TILL_CANCELED));
         as(ANN).call(new PlaceOrder("GO", Side.BUY, 4, 1, IMMEDIATE_OR_CANCEL));
 
         assertEquals(
@@ -318,10 +318,10 @@ class StockExchangeTest {
         assertEquals(List.of(5L, 918L), List.of(balance(ISSUER, "GO"), balance(ISSUER, "KC")));
         refused(
                 ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
-                as(ISSUER).submit(new PlaceOrder("GO", Side.SELL, 5_001, 1, GOOD_TILL_CANCELLED)));
+                as(ISSUER).submit(new PlaceOrder("GO", Side.SELL, 5_001, 1, GOOD_TILL_CANCELED)));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> CapitalisationIndex.startingAt(
+                () -> CapitalizationIndex.startingAt(
                         Rational.of(100), Map.of("KC", STOCK.constituent(1), "GO", certificates.constituent(1))));
     }
 
@@ -336,8 +336,8 @@ class StockExchangeTest {
         List<String> reasons = new ArrayList<>();
         as(ANN).on(Cancellation.class, cancelled -> reasons.add(cancelled.reason()));
         String given = side == Side.BUY ? Asset.FIRST : "KC";
-        PlaceOrder order = new PlaceOrder("KC", side, 1, 1, GOOD_TILL_CANCELLED);
-        PlaceOrder opposite = new PlaceOrder("KC", side.opposite(), 1, 2, GOOD_TILL_CANCELLED);
+        PlaceOrder order = new PlaceOrder("KC", side, 1, 1, GOOD_TILL_CANCELED);
+        PlaceOrder opposite = new PlaceOrder("KC", side.opposite(), 1, 2, GOOD_TILL_CANCELED);
         as(ANN).call(order);
         as(BOB).call(order);
         as(ISSUER).call(new Money.Freeze(ANN.id(), true).in(given));
@@ -360,7 +360,7 @@ class StockExchangeTest {
         as(ISSUER).call(new DefineAsset("BAD", BOB.id()));
         as(ISSUER).call(new ListStock(new Stock("BAD", 1, 1)));
         as(BOB).call(new MintAmount(Long.MAX_VALUE, BOB.id()).in("BAD"));
-        PlaceOrder ask = new PlaceOrder("BAD", Side.SELL, 1, 1, GOOD_TILL_CANCELLED);
+        PlaceOrder ask = new PlaceOrder("BAD", Side.SELL, 1, 1, GOOD_TILL_CANCELED);
         as(BOB).call(ask);
         as(BOB).call(ask);
         for (ClientId account : List.of(BOB.id(), ANN.id(), ISSUER.id(), Money.account(StockExchange.TAG))) {
@@ -399,7 +399,7 @@ class StockExchangeTest {
         open(4_096, 4_096);
         issue(as(ISSUER), "MANY", 4_096);
         done(as(ISSUER).submit(new ListStock(new Stock("MANY", 5, 1))));
-        ByteString ask = NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELLED));
+        ByteString ask = NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELED));
         for (int i = 0; i < 16; i++) {
             replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(256, ask))
                     .forEach(Reply::orThrow);
@@ -426,7 +426,7 @@ class StockExchangeTest {
             issue(issuer, "KC", 1_000);
             done(seller.submit(new ListStock(STOCK)));
             done(issuer.submit(new Mint(5, 1, ANN.id())));
-            LimitOrder ask = done(seller.submit(new PlaceOrder("KC", Side.SELL, 1, 10, GOOD_TILL_CANCELLED)))
+            LimitOrder ask = done(seller.submit(new PlaceOrder("KC", Side.SELL, 1, 10, GOOD_TILL_CANCELED)))
                     .order();
             assertEquals(
                     published(
@@ -435,7 +435,7 @@ class StockExchangeTest {
             done(seller.submit(new CancelOrder(ask.id())));
             assertEquals(new Cancellation(ask.withQuantity(9).anonymous(), "cancelled"), cancelled.get());
             Stock now = done(seller.submit(new StockOf("KC")));
-            CapitalisationIndex index = CapitalisationIndex.startingAt(
+            CapitalizationIndex index = CapitalizationIndex.startingAt(
                     Rational.of(100),
                     Map.of(
                             "KC",
@@ -451,7 +451,7 @@ class StockExchangeTest {
     void oneLargeCoinBacksABidAndItsTradesAreRetained() throws InterruptedException {
         open(9, 9);
         mint(ANN, 500);
-        done(as(ANN).submit(new PlaceOrder("KC", Side.BUY, 2, 10, GOOD_TILL_CANCELLED)));
+        done(as(ANN).submit(new PlaceOrder("KC", Side.BUY, 2, 10, GOOD_TILL_CANCELED)));
         Placement trade = done(sell(ISSUER, 2, 3));
         assertEquals(
                 List.of(400L, 70L, 30L),

@@ -59,7 +59,7 @@ public enum Mark {
     /** A replica started with an empty data folder, and its peers confirmed that this was its first start. */
     FIRST_BOOT_CONFIRMED,
     /** A replica started with an empty data folder, and learned from its peers that it may have voted before. */
-    LATER_BOOT_RECOGNISED,
+    LATER_BOOT_RECOGNIZED,
     /** After a confirmed first start, a replica discovered that it may already have voted from another data folder. */
     FIRST_BOOT_WITHDRAWN,
     /** A starting replica rejected an invalid proof or a malformed message about the group's bootstrap. */
@@ -97,7 +97,7 @@ public enum Mark {
     /** A key rotation completed: the replica with the new key took over its predecessor's vote. */
     KEY_ROTATED,
     /** The authority cancelled a key rotation, because the replica with the new key never started. */
-    ROTATION_CANCELLED,
+    ROTATION_CANCELED,
     /** The authority corrected the wrong address of a new replica, which had waited without a vote. */
     ADDRESS_CORRECTED,
     /** The group's agreed time advanced, because f+1 replicas had reported their clocks. */

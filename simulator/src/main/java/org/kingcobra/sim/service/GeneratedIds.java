@@ -142,7 +142,7 @@ final class GeneratedIds {
                 .filter(source ->
                         source.position() < position && relation(source, asked).compareTo(least) >= 0)
                 .max(Comparator.comparing((Source source) -> relation(source, asked))
-                        .thenComparing(source -> source.step().client() != Send.OPERATOR)
+                        .thenComparing(source -> !source.step().isScripted())
                         .thenComparing(source -> source.part().label().isId())
                         .thenComparing(source -> -source.position()));
     }

@@ -46,6 +46,9 @@ final class JavaLiterals {
 
     JavaLiterals(List<ClientId> clients, ServiceSim<?> test) {
         keyNames.put(ServiceWorkload.OPERATOR.id(), "operator");
+        for (int party = 0; party < test.partyNames().size(); party++) {
+            keyNames.put(ServiceWorkload.authorityKey(party).id(), "party " + party);
+        }
         clients.forEach(client -> keyNames.put(client, "client " + clients.indexOf(client)));
         Streams.forEachPair(test.participantIds().stream(), test.participantNames().stream(), keyNames::put);
     }

@@ -41,6 +41,9 @@ final class Parties {
 
     private final List<ScriptedClient> keys;
     private final List<String> names;
+    /** The name of each party, by its own key. */
+    private final Map<ClientId, String> charter;
+
     private final boolean isAuthority;
     private final Map<ClientId, PermitClient> permitsByClient = new TreeMap<>();
     /** The first one is being decided. */
@@ -52,7 +55,7 @@ final class Parties {
         List<Identity> clients = Stream.concat(
                         IntStream.range(0, generatingCount).mapToObj(ServiceWorkload::client), participants.stream())
                 .toList();
-        Map<ClientId, String> charter = genesis.charter().parties();
+        charter = genesis.charter().parties();
         keys = ownKeys.stream().map(key -> new ScriptedClient()).toList();
         names = ownKeys.stream().filter(charter::containsKey).map(charter::get).toList();
         isAuthority = genesis.authorityKeys().containsAll(ownKeys);
@@ -78,7 +81,9 @@ final class Parties {
     }
 
     Optional<String> of(ClientId client) {
-        return Optional.ofNullable(permitsByClient.get(client)).map(PermitClient::party);
+        return Optional.ofNullable(permitsByClient.get(client))
+                .map(PermitClient::party)
+                .or(() -> Optional.ofNullable(charter.get(client)));
     }
 
     void permitClients(Runnable then) {

@@ -125,7 +125,7 @@ final class SequenceReport {
         Send send = result.step();
         String client = "harness.client(\"" + send.clientName(participants) + "\")";
         String comment = text.answer(result.operation(), result.reply());
-        boolean isOrderedQuery = send.request() instanceof Query<?> && send.client() == Send.OPERATOR;
+        boolean isOrderedQuery = send.request() instanceof Query<?> && send.isScripted();
         if (!(send.request() instanceof Request<?>) || isOrderedQuery) {
             variables.remove(send.id());
             String payload = java.bytes(result.operation().payload());

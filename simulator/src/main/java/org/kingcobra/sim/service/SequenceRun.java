@@ -46,6 +46,7 @@ import org.kingcobra.sim.service.SequenceStep.Advance;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Reference;
 import org.kingcobra.sim.service.SequenceStep.Send;
+import org.kingcobra.sim.service.ServiceSim.SetUpRequest;
 
 /**
  * One execution of a command sequence: the set-up, the steps, the remaining timers, and the final checks. It turns each step into
@@ -138,9 +139,9 @@ final class SequenceRun {
     /** Runs the set-up. Its steps have negative ids. */
     SequenceRun begin() {
         foundGroup();
-        for (Object request : test.setUpRequests(view().clients())) {
+        for (SetUpRequest next : test.setUpRequests(view().clients())) {
             if (!hasFailed()) {
-                setUp.add(send(new Send(-1 - setUp.size(), Send.OPERATOR, request, Map.of())));
+                setUp.add(send(new Send(-1 - setUp.size(), next.sender(), next.request(), Map.of())));
             }
         }
         return this;
@@ -227,8 +228,8 @@ final class SequenceRun {
         oracle.nextSetUp()
                 .ifPresent(missing -> oracle.fail(
                         TEST_INVARIANT,
-                        "the example lacks the set-up " + test.text().operation(missing)
-                                + ": send it first, as \"operator\"",
+                        "the example lacks the set-up " + test.text().operation(missing.operation())
+                                + ": send it first, as \"" + Send.nameOf(missing.sender(), List.of()) + "\"",
                         List.of()));
         finish();
         check.run();
@@ -259,17 +260,22 @@ final class SequenceRun {
         return step;
     }
 
-    private Result execute(Send step) {
-        Identity key = switch (step.client()) {
+    private Identity keyOf(int sender) {
+        if (Send.partyOf(sender).isPresent()) {
+            return authority.get(Send.partyOf(sender).getAsInt());
+        }
+        return switch (sender) {
             case Send.OPERATOR -> ServiceWorkload.OPERATOR;
             case Send.OUTSIDER -> OUTSIDER;
             default ->
-                step.client() < 0
-                        ? test.participantKeys().get(Send.participantOf(step.client()))
-                        : ServiceWorkload.client(step.client());
+                sender < 0 ? test.participantKeys().get(Send.participantOf(sender)) : ServiceWorkload.client(sender);
         };
+    }
+
+    private Result execute(Send step) {
+        Identity key = keyOf(step.client());
         RequestedOperation operation = ServiceWorkload.operationOf(step.request());
-        boolean isRead = step.request() instanceof Query<?> && step.client() != Send.OPERATOR;
+        boolean isRead = step.request() instanceof Query<?> && !step.isScripted();
         Reply reply = isRead ? executors.read(key.id(), operation) : order(key, operation);
         boolean isGoverned = !isRead && !hasFailed() && parties.takeUp(operation, reply);
         if (isGoverned) {

@@ -2,7 +2,9 @@ package org.kingcobra.sim.service;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 
 /** One step of a command sequence. A service never sees a vote or a partition, but only these effects of them. */
@@ -11,7 +13,8 @@ sealed interface SequenceStep {
      * A client sends a command or a query.
      *
      * @param id identifies the step while others are deleted
-     * @param client its number, {@link #OPERATOR}, {@link #OUTSIDER}, or a lower number for a key of simulated participants
+     * @param client its number, {@link #OPERATOR}, {@link #OUTSIDER}, a lower number for a key of simulated participants, or
+     *     a number from {@link #ofParty}
      * @param references the parts of the request that earlier answers supply, by their {@link ValuePart#path}
      */
     record Send(int id, int client, Object request, Map<String, Reference> references) implements SequenceStep {
@@ -21,6 +24,23 @@ sealed interface SequenceStep {
         static final int OPERATOR = -1;
         /** A key that the test does not know. Only a group without parties serves it. */
         static final int OUTSIDER = -2;
+
+        /** The sender's number of the party at this position. Only the set-up signs with a party's own key. */
+        static int ofParty(int party) {
+            return Integer.MIN_VALUE + party;
+        }
+
+        /** The position of the party that has this sender's number; empty for all other senders. */
+        static OptionalInt partyOf(int sender) {
+            return sender < ofParty(Authority.KEYS_MAX)
+                    ? OptionalInt.of(sender - Integer.MIN_VALUE)
+                    : OptionalInt.empty();
+        }
+
+        /** Whether the operator or a party sends it. Their queries are ordered like commands. */
+        boolean isScripted() {
+            return client == OPERATOR || partyOf(client).isPresent();
+        }
 
         /** The sender's number of a key. */
         static int numberOf(ClientId key, List<ClientId> clients, List<ClientId> participants) {
@@ -55,7 +75,14 @@ sealed interface SequenceStep {
         }
 
         String clientName(List<String> participants) {
-            if (client < OUTSIDER) {
+            return nameOf(client, participants);
+        }
+
+        /** The name from which a {@code ServiceHarness} derives the sender's key. */
+        static String nameOf(int client, List<String> participants) {
+            if (partyOf(client).isPresent()) {
+                return "party " + partyOf(client).getAsInt();
+            } else if (client < OUTSIDER) {
                 return participants.get(participantOf(client));
             }
             return client == OPERATOR ? "operator" : client == OUTSIDER ? "outsider" : "client " + client;

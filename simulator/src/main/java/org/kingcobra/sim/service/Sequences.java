@@ -18,7 +18,6 @@ import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
-import org.kingcobra.sim.service.SequenceStep.Send;
 import org.kingcobra.sim.workload.Workload;
 
 /**
@@ -123,7 +122,7 @@ public final class Sequences {
                     result.step().request(),
                     result.operation(),
                     result.reply(),
-                    result.step().client() == Send.OPERATOR);
+                    result.step().isScripted());
         }
         run.actResults()
                 .values()

@@ -19,6 +19,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
@@ -26,6 +27,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.sim.internal.check.ServiceExceptionCheck;
+import org.kingcobra.sim.service.SequenceStep.Send;
 import org.kingcobra.sim.workload.Workload;
 
 /**
@@ -63,6 +65,13 @@ import org.kingcobra.sim.workload.Workload;
  */
 @API(status = API.Status.STABLE)
 public final class ServiceSim<S> {
+    /** A request of the set-up. Its sender is a number as in {@link Send#client}: the operator, or a party. */
+    record SetUpRequest(int sender, Object request) {
+        RequestedOperation operation() {
+            return ServiceWorkload.operationOf(request);
+        }
+    }
+
     private static final List<String> DEFAULT_PARTIES = List.of("a", "b", "c", "d");
 
     private final Class<S> type;
@@ -72,7 +81,7 @@ public final class ServiceSim<S> {
     private final List<SimulatedParticipants> participants = new ArrayList<>();
     private final List<Mount> participantMounts = new ArrayList<>();
     private final Map<String, Identity> participantKeys = new LinkedHashMap<>();
-    private final List<Function<List<ClientId>, List<?>>> setUp = new ArrayList<>();
+    private final List<Function<List<ClientId>, List<SetUpRequest>>> setUp = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> atEnd = new ArrayList<>();
     private final List<Consumer<Call<?, ?>>> afterEach = new ArrayList<>();
@@ -136,13 +145,24 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * Returns the identity of a simulated client.
+     * Returns the identity of a simulated client. The number of clients varies from run to run, unless
+     * {@code Sim.clients} fixes it.
      *
      * @param number the client's zero-based index
      * @return an identity that is the same in every run that includes this client
      */
     public static Identity client(int number) {
         return ServiceWorkload.client(number);
+    }
+
+    /**
+     * Returns a party's own key, for example to name the party as a payee. {@link #setUpAsParty} signs with it.
+     *
+     * @param number the party's zero-based position among the {@link #parties}
+     * @return an identity that is the same in every run
+     */
+    public static Identity partyKey(int number) {
+        return ServiceWorkload.authorityKey(number);
     }
 
     /**
@@ -235,8 +255,40 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> setUp(Object... requests) {
         List<Object> copy = List.of(requests);
-        setUp.add(clients -> copy);
+        setUp.add(clients -> sentBy(Send.OPERATOR, copy));
         return this;
+    }
+
+    /**
+     * Adds setup requests that a party signs with {@linkplain #partyKey its own key}, for example to make one of its
+     * clients a registrar. All setup requests run in the order in which the test adds them, and the test fails if one is
+     * refused. Pass a command that requires the approval of several parties to {@link #setUp} instead.
+     *
+     * @param party one of the {@link #parties}, which must be set before this call
+     * @param requests the requests, in execution order
+     * @return this test
+     * @throws IllegalArgumentException if the group has no such party
+     */
+    public ServiceSim<S> setUpAsParty(String party, Object... requests) {
+        var unusedButChecked = numberOf(party);
+        List<Object> copy = List.of(requests);
+        setUp.add(clients -> sentBy(Send.ofParty(numberOf(party)), copy));
+        return this;
+    }
+
+    private int numberOf(String party) {
+        checkArgument(
+                parties.contains(party),
+                "the set-up signs as the party %s, but the group has the parties %s: name it in parties(...) first",
+                party,
+                parties);
+        return parties.indexOf(party);
+    }
+
+    private static List<SetUpRequest> sentBy(int sender, List<?> requests) {
+        return requests.stream()
+                .map(request -> new SetUpRequest(sender, request))
+                .toList();
     }
 
     /**
@@ -247,7 +299,7 @@ public final class ServiceSim<S> {
      * @return this test
      */
     public ServiceSim<S> setUpEachClient(Function<ClientId, ?> request) {
-        setUp.add(clients -> clients.stream().map(request).toList());
+        setUp.add(clients -> sentBy(Send.OPERATOR, clients.stream().map(request).toList()));
         return this;
     }
 
@@ -441,10 +493,8 @@ public final class ServiceSim<S> {
         return requireNonNull(generator.apply(draw), "expected a request from the generator, got null");
     }
 
-    List<Object> setUpRequests(List<ClientId> clients) {
-        return setUp.stream()
-                .<Object>flatMap(step -> step.apply(clients).stream())
-                .toList();
+    List<SetUpRequest> setUpRequests(List<ClientId> clients) {
+        return setUp.stream().flatMap(step -> step.apply(clients).stream()).toList();
     }
 
     void checkAlways(ServiceView view) {

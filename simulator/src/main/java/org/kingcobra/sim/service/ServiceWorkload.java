@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -216,13 +217,17 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
 
         /** Sends the set-up, one operation at a time. It repeats one that came before the group knew its services. */
         private void setUp() {
-            oracle.nextSetUp()
-                    .ifPresent(step -> operator.send(
-                            List.of(step),
-                            first -> parties.settle(step, first, last -> {
-                                test.text().ifDone(step, last, context::remember);
-                                setUp();
-                            })));
+            oracle.nextSetUp().ifPresent(next -> {
+                RequestedOperation step = next.operation();
+                OptionalInt party = SequenceStep.Send.partyOf(next.sender());
+                ScriptedClient sender = party.isPresent() ? parties.key(party.getAsInt()) : operator;
+                sender.send(
+                        List.of(step),
+                        first -> parties.settle(step, first, last -> {
+                            test.text().ifDone(step, last, context::remember);
+                            setUp();
+                        }));
+            });
         }
 
         @Override

@@ -32,7 +32,7 @@ import org.kingcobra.bft.model.Digest;
 
 /** A record with every kind of shape. */
 record Everything(Numbers numbers, Ids ids, Times times, Nested nested, Dates dates, Tables tables) {
-    enum Colour {
+    enum Color {
         RED,
         GREEN
     }
@@ -68,10 +68,10 @@ record Everything(Numbers numbers, Ids ids, Times times, Nested nested, Dates da
 
     record Tables(
             Map<Currency, List<Long>> prices,
-            Set<Colour> colours,
+            Set<Color> colors,
             NavigableMap<String, Set<Integer>> natural,
             SortedSet<Positive> records,
-            SortedMap<Positive, Colour> byRecord) {}
+            SortedMap<Positive, Color> byRecord) {}
 
-    record Nested(List<Optional<String>> texts, Colour colour, Tree tree, Positive positive, FieldMask mask) {}
+    record Nested(List<Optional<String>> texts, Color color, Tree tree, Positive positive, FieldMask mask) {}
 }

@@ -180,9 +180,9 @@ class IsolatingClassLoaderTest extends ReportFixture {
             public final class Votes extends org.kingcobra.sim.Counting {
                 public interface Rule { int weight(); }
                 public static final class One implements Rule { public int weight() { return 1; } }
-                private enum Colour { RED, GREEN, BLUE, YELLOW }
+                private enum Color { RED, GREEN, BLUE, YELLOW }
 
-                private final Map<Colour, Integer> votes;
+                private final Map<Color, Integer> votes;
 
                 public Votes(boolean sorted) { votes = sorted ? new TreeMap<>() : new HashMap<>(); }
 
@@ -194,7 +194,7 @@ class IsolatingClassLoaderTest extends ReportFixture {
 
                 private void count(long number) {
                     int weight = ServiceLoader.load(Rule.class).iterator().next().weight();
-                    votes.merge(Colour.values()[(int) (number % 4)], weight, Integer::sum);
+                    votes.merge(Color.values()[(int) (number % 4)], weight, Integer::sum);
                 }
 
                 @Override public void restore(com.google.protobuf.ByteString snapshot) {

@@ -80,8 +80,8 @@ class ListenersAndTimersTest {
             rings = service.cell("rings", Integer.class, 0);
             service.on(Rang.class, (rang, call) -> rings.update(old -> old + rang.times()));
             service.action(Open.class, (open, call) -> {
-                call.after(Duration.ofSeconds(1), new Close());
-                call.after(Duration.ofSeconds(1), new Sweep());
+                call.afterRunningTime(Duration.ofSeconds(1), new Close());
+                call.afterRunningTime(Duration.ofSeconds(1), new Sweep());
             });
             service.timer(Close.class, (close, call) -> call.require(false, Refusal.JAMMED));
             service.timer(Sweep.class, (sweep, call) -> {});
@@ -136,11 +136,11 @@ class ListenersAndTimersTest {
         door.with(new Visitors())
                 .always((service, group) -> assertEquals(
                         group.events(Rang.class).stream().mapToInt(Rang::times).sum(), service.rings.get()))
-                .after(Ring.class, call -> {
-                    assertTrue(call.request().times() <= 3);
+                .after(Ring.class, observed -> {
+                    assertTrue(observed.request().times() <= 3);
                     assertEquals(
-                            call.before().events(Rang.class).size() + 1,
-                            call.after().events(Rang.class).size());
+                            observed.before().events(Rang.class).size() + 1,
+                            observed.after().events(Rang.class).size());
                 });
 
         assertEquals(List.of(REFUSED_TIMER), run(SEQUENCES));
@@ -215,8 +215,8 @@ class ListenersAndTimersTest {
         });
         door.after(
                 Ring.class,
-                call -> assertNotEquals(
-                        call.before().events(Rang.class), call.after().events(Rang.class)));
+                observed -> assertNotEquals(
+                        observed.before().events(Rang.class), observed.after().events(Rang.class)));
         door.atEnd((service, group) -> assertFalse(group.events(Rang.class).contains(new Rang(99))));
 
         assertFails(settings, "at the end", step);

@@ -77,7 +77,8 @@ public final class Orders {
             int units = bug == Bug.CACHES_STATICALLY
                     ? Cache.UNITS.computeIfAbsent(open.note(), note -> open.units())
                     : open.units();
-            Order order = new Order(id, call.client(), units, call.after(Duration.ofHours(1), new Expiry(id)), false);
+            Order order = new Order(
+                    id, call.client(), units, call.afterRunningTime(Duration.ofHours(1), new Expiry(id)), false);
             orders.put(id, order);
             return order;
         });

@@ -19,6 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.admin.ClientRequests.AssignRole;
+import org.kingcobra.bft.admin.ClientRequests.PermitOf;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
@@ -33,39 +36,39 @@ import org.kingcobra.sim.service.Draw;
 import org.kingcobra.sim.service.ServiceSim;
 import org.kingcobra.sim.workload.Workload;
 
-/** Simulation tests of a service for parties: a register of licences, which the parties grant together. */
+/** Simulation tests of a service for parties: a register of licenses, which the parties grant together. */
 class PartiesSimTest extends ReportFixture {
-    record Licence(long id, String holder) {}
+    record License(long id, String holder) {}
 
-    record Grant(String holder) implements Command<Licence> {}
+    record Grant(String holder) implements Command<License> {}
 
-    record Revoke(long licence) implements Command<Licence> {}
+    record Revoke(long license) implements Command<License> {}
 
-    record Assign(long licence, String to) implements Command<Licence> {}
+    record Assign(long license, String to) implements Command<License> {}
 
-    record Mine() implements Query<List<Licence>> {}
+    record Mine() implements Query<List<License>> {}
 
     record Count() implements Query<Integer> {}
 
     enum Refusal {
-        NO_LICENCE,
+        NO_LICENSE,
         NOT_YOURS
     }
 
-    static class Licences {
-        final ServiceMap<Long, Licence> all;
+    static class Licenses {
+        final ServiceMap<Long, License> all;
 
-        Licences(Definition service) {
-            all = service.map("licences", Long.class, Licence.class);
-            service.governed().command(Grant.class, (grant, call) -> store(new Licence(call.nextId(), grant.holder())));
+        Licenses(Definition service) {
+            all = service.map("licenses", Long.class, License.class);
+            service.governed().command(Grant.class, (grant, call) -> store(new License(call.nextId(), grant.holder())));
             service.governed()
                     .command(
                             Revoke.class,
                             (revoke, call) ->
-                                    store(new Licence(find(revoke.licence()).id(), "")));
+                                    store(new License(find(revoke.license()).id(), "")));
             service.command(Assign.class, (assign, call) -> {
-                call.require(holds(call, find(assign.licence())), Refusal.NOT_YOURS);
-                return store(new Licence(assign.licence(), assign.to()));
+                call.require(holds(call, find(assign.license())), Refusal.NOT_YOURS);
+                return store(new License(assign.license(), assign.to()));
             });
             service.query(
                     Mine.class,
@@ -73,41 +76,41 @@ class PartiesSimTest extends ReportFixture {
                             all.values().filter(each -> holds(reader, each)).toList());
         }
 
-        boolean holds(Requester caller, Licence licence) {
-            return caller.isOf(licence.holder());
+        boolean holds(Requester caller, License license) {
+            return caller.isOf(license.holder());
         }
 
-        Licence find(long id) {
-            return all.require(id, Refusal.NO_LICENCE);
+        License find(long id) {
+            return all.require(id, Refusal.NO_LICENSE);
         }
 
-        private Licence store(Licence licence) {
-            all.put(licence.id(), licence);
-            return licence;
+        private License store(License license) {
+            all.put(license.id(), license);
+            return license;
         }
     }
 
-    static final class AnyParty extends Licences {
+    static final class AnyParty extends Licenses {
         AnyParty(Definition service) {
             super(service);
         }
 
         @Override
-        boolean holds(Requester caller, Licence licence) {
+        boolean holds(Requester caller, License license) {
             return caller.party().isPresent();
         }
     }
 
     /** Its cache is equally stale at all replicas, until one of them restarts. */
-    static final class Caching extends Licences {
-        private static final Map<Long, Licence> CACHE = new TreeMap<>();
+    static final class Caching extends Licenses {
+        private static final Map<Long, License> CACHE = new TreeMap<>();
 
         Caching(Definition service) {
             super(service);
         }
 
         @Override
-        Licence find(long id) {
+        License find(long id) {
             return CACHE.computeIfAbsent(id, super::find);
         }
     }
@@ -116,20 +119,20 @@ class PartiesSimTest extends ReportFixture {
     private static final String CALM =
             "v2:4:1:test:1.1.16.1048576.1024.200000.100000.1000000:1.10.1.50000:600000:within:";
 
-    private static void onlyTheHolderAssigns(Call<Assign, Licence> call) {
-        Optional<Licence> before =
-                call.before().service(Licences.class).all.get(call.request().licence());
+    private static void onlyTheHolderAssigns(Call<Assign, License> call) {
+        Optional<License> before =
+                call.before().service(Licenses.class).all.get(call.request().license());
         assertEquals(
                 before.filter(old -> call.caller().isOf(old.holder())).isPresent(),
                 call.answer().isDone());
     }
 
-    private static void onlyTheHolderReads(Call<Mine, List<Licence>> call) {
+    private static void onlyTheHolderReads(Call<Mine, List<License>> call) {
         call.answer().orThrow().forEach(each -> assertTrue(call.caller().isOf(each.holder())));
     }
 
-    private static ServiceSim<Licences> checked(
-            Sim sim, Function<Definition, Licences> service, Function<Draw, ?> generator) {
+    private static ServiceSim<Licenses> checked(
+            Sim sim, Function<Definition, Licenses> service, Function<Draw, ?> generator) {
         return sim.service(service, generator)
                 .setUp(new Grant("a"))
                 .after(Assign.class, PartiesSimTest::onlyTheHolderAssigns)
@@ -139,7 +142,7 @@ class PartiesSimTest extends ReportFixture {
     @Test
     void everyCommandOfACorrectServiceSucceedsSometimes() {
         Sim sim = calm(2, 15);
-        checked(sim, Licences::new, Draw::anyRequest);
+        checked(sim, Licenses::new, Draw::anyRequest);
 
         assertEquals(List.of(), run(sim));
     }
@@ -147,12 +150,12 @@ class PartiesSimTest extends ReportFixture {
     @Tag("full")
     @SimTest(sequences = 20, schedules = 5)
     void aCorrectServicePassesUnderFaultsAndAnUpgrade(Sim sim) {
-        Function<Definition, Licences> second = service -> {
-            Licences licences = new Licences(service);
-            service.since(2).query(Count.class, count -> licences.all.size());
-            return licences;
+        Function<Definition, Licenses> second = service -> {
+            Licenses licenses = new Licenses(service);
+            service.since(2).query(Count.class, count -> licenses.all.size());
+            return licenses;
         };
-        checked(sim, second, Draw::anyRequest).upgradingFrom(Licences::new);
+        checked(sim, second, Draw::anyRequest).upgradingFrom(Licenses::new);
         sim.mustReach(Mark.VERSION_SWITCHED);
     }
 
@@ -167,7 +170,7 @@ class PartiesSimTest extends ReportFixture {
     @Test
     void aRunWaitsForTheApprovalsOfAByzantineClientsLateCommand() {
         Workload workload = ServiceSim.of(
-                        Licences::new, draw -> draw.clientNumber() == 0 ? new Assign(1, "a") : new Grant("a"))
+                        Licenses::new, draw -> draw.clientNumber() == 0 ? new Assign(1, "a") : new Grant("a"))
                 .workload();
         for (int seed : List.of(1, 41)) {
             Scenario scenario = Scenario.parse(
@@ -186,8 +189,8 @@ class PartiesSimTest extends ReportFixture {
         assertHas(
                 failure(sim),
                 "violates test-invariant",
-                "after Assign[licence=1, to=b] of client 0 (party a)",
-                "the authority: Grant[holder=a] -> Licence[id=1, holder=a]");
+                "after Assign[license=1, to=b] of client 0 (party a)",
+                "the authority: Grant[holder=a] -> License[id=1, holder=a]");
     }
 
     @Test
@@ -201,7 +204,7 @@ class PartiesSimTest extends ReportFixture {
     @Test
     void aTestWarnsOfAQueryThatIsAlwaysRefused() {
         Sim sim = calm(1, 1);
-        checked(sim, Licences::new, draw -> new Count());
+        checked(sim, Licenses::new, draw -> new Count());
 
         assertHas(run(sim).toString(), "Count never succeeded: it was refused as UNKNOWN_REQUEST");
     }
@@ -210,10 +213,11 @@ class PartiesSimTest extends ReportFixture {
     void aQueryIsAnsweredForItsReader() {
         Set<String> seen = new TreeSet<>();
         Sim sim = calm(2, 1);
-        checked(sim, Licences::new, draw -> new Mine()).after(Mine.class, call -> {
-            assertEquals(call.answer(), call.after().askAs(call.caller().client(), new Mine()));
-            seen.add(call.caller().party().orElseThrow() + " holds "
-                    + call.answer().orThrow().size());
+        checked(sim, Licenses::new, draw -> new Mine()).after(Mine.class, observed -> {
+            assertEquals(
+                    observed.answer(), observed.after().askAs(observed.caller().client(), new Mine()));
+            seen.add(observed.caller().party().orElseThrow() + " holds "
+                    + observed.answer().orThrow().size());
         });
 
         run(sim);
@@ -223,7 +227,7 @@ class PartiesSimTest extends ReportFixture {
 
     @Test
     void mostQueriesAreSentWithinThePhaseOfFaults() {
-        Workload workload = ServiceSim.of(Licences::new, draw -> new Mine()).workload();
+        Workload workload = ServiceSim.of(Licenses::new, draw -> new Mine()).workload();
         Scenario scenario = Simulation.generate(1, 4, workload).with(FaultPlan.EMPTY);
         List<Boolean> areEarly = new ArrayList<>();
 
@@ -241,11 +245,11 @@ class PartiesSimTest extends ReportFixture {
         Set<String> seen = new TreeSet<>();
         Set<String> texts = new TreeSet<>();
         Sim sim = calm(3, 8);
-        sim.service(Licences::new, draw -> {
+        sim.service(Licenses::new, draw -> {
                     seen.add(draw.clientNumber() + " of " + draw.party());
                     texts.add(draw.any(String.class));
                     return new Assign(
-                            draw.earlierOfAnyClient(Licence.class).orElseThrow().id(), draw.pick(draw.parties()));
+                            draw.earlierOfAnyClient(License.class).orElseThrow().id(), draw.pick(draw.parties()));
                 })
                 .parties("bolt", "acme")
                 .setUp(new Grant("acme"))
@@ -255,6 +259,57 @@ class PartiesSimTest extends ReportFixture {
 
         assertEquals(Set.of("0 of bolt", "1 of acme", "2 of bolt"), seen);
         assertTrue(texts.containsAll(List.of("acme", "bolt")), texts::toString);
+    }
+
+    @SimTest(sequences = 3, schedules = 1)
+    void theSetUpSignsWithThePartysOwnKey(Sim sim) {
+        ClientId registrar = ServiceSim.client(1).id();
+        sim.clients(2, 2)
+                .service(Licenses::new, draw -> new Assign(1, "c"))
+                .setUp(new Grant("b"))
+                .setUpAsParty("b", new Assign(1, "a"), new AssignRole(registrar, Permit.Role.REGISTRAR))
+                .setUp(new Grant("d"))
+                .after(Assign.class, PartiesSimTest::onlyTheHolderAssigns)
+                .always((licenses, all) -> {
+                    assertEquals(2, licenses.all.size());
+                    assertTrue(all.askAs(ServiceSim.partyKey(1).id(), new PermitOf(registrar))
+                            .orThrow()
+                            .orElseThrow()
+                            .isRegistrar());
+                });
+    }
+
+    @Test
+    void aRefusedSetUpOfAPartyIsReportedWithItsSender() {
+        Sim sim = new Sim().clients(1, 1);
+        checked(sim, Licenses::new, draw -> new Mine()).setUpAsParty("b", new Assign(1, "b"));
+
+        assertHas(sequenceFailure(sim), "the set-up Assign", "NOT_YOURS", "harness.client(\"party 1\").submit(");
+    }
+
+    @Test
+    void theSetUpCannotSignAsAPartyThatTheGroupLacks() {
+        ServiceSim<Licenses> test = ServiceSim.of(Licenses::new, Draw::anyRequest);
+
+        assertHas(
+                String.valueOf(
+                        assertThrows(IllegalArgumentException.class, () -> test.setUpAsParty("acme", new Mine()))),
+                "the party acme, but the group has the parties [a, b, c, d]");
+    }
+
+    @Test
+    void aSetUpThatNamesAClientThatTheRunLacksSaysSo() {
+        Sim sim = new Sim().clients(2, 1);
+        checked(sim, Licenses::new, draw -> new Mine())
+                .setUpAsParty("d", new AssignRole(ServiceSim.client(3).id(), Permit.Role.REGISTRAR));
+
+        assertHas(sequenceFailure(sim), "It names client 3, but this run has only 2 clients. Call sim.clients(4, ...)");
+    }
+
+    private static String sequenceFailure(Sim sim) {
+        SequenceStage stage = new SequenceStage(sim, Optional.empty(), new CommandTally(sim.workload()));
+        return String.valueOf(
+                assertThrows(AssertionError.class, () -> stage.run(1, 1)).getMessage());
     }
 
     @Test
@@ -272,14 +327,15 @@ class PartiesSimTest extends ReportFixture {
     private static List<String> callsOfOneGrant(Function<ServiceSim<?>, ServiceSim<?>> option) {
         List<String> calls = new ArrayList<>();
         Sim sim = calm(1, 1);
-        option.apply(sim.service(Licences::new, draw -> new Grant("b"))).afterEach(call -> {
-            Requester caller = call.caller();
+        option.apply(sim.service(Licenses::new, draw -> new Grant("b"))).afterEach(observed -> {
+            Requester caller = observed.caller();
             calls.add((caller.client().equals(ClientId.AUTHORITY)
                             ? "authority"
                             : caller.party().orElse("none"))
-                    + " " + call.answer().status().name() + " "
-                    + call.before().service(Licences.class).all.size()
-                    + " to " + call.after().service(Licences.class).all.size());
+                    + " " + observed.answer().status().name() + " "
+                    + observed.before().service(Licenses.class).all.size()
+                    + " to "
+                    + observed.after().service(Licenses.class).all.size());
         });
         run(sim);
         // The client sends its command once more when the faults have ended.
@@ -294,27 +350,27 @@ class PartiesSimTest extends ReportFixture {
     void refusedProposalsDoNotUseUpTheApprovalsOfAKey() {
         List<String> statuses = new ArrayList<>();
         Sim sim = calm(1, 71);
-        sim.service(Licences::new, draw -> draw.number() < 70 ? new Revoke(2L + draw.number()) : new Grant("a"))
+        sim.service(Licenses::new, draw -> draw.number() < 70 ? new Revoke(2L + draw.number()) : new Grant("a"))
                 .afterEach(call -> statuses.add(call.answer().status().name()));
 
         run(sim);
 
-        assertEquals(70, Collections.frequency(statuses, "NO_LICENCE"));
+        assertEquals(70, Collections.frequency(statuses, "NO_LICENSE"));
     }
 
     @Test
     @Tag("full")
     void aGovernedSetUpThatTheServiceRefusesFailsTheTest() {
         Sim sim = calm(1, 1);
-        sim.service(Licences::new).setUp(new Revoke(7));
+        sim.service(Licenses::new).setUp(new Revoke(7));
 
-        assertHas(failure(sim), "the set-up Revoke[licence=7] is refused as NO_LICENCE");
+        assertHas(failure(sim), "the set-up Revoke[license=7] is refused as NO_LICENSE");
     }
 
     @Test
     void aGovernedSetUpIsNoSuccessOfTheClients() {
         Sim sim = calm(1, 1);
-        checked(sim, Licences::new, draw -> new Revoke(7));
+        checked(sim, Licenses::new, draw -> new Revoke(7));
 
         assertHas(failure(sim), "no command of the clients succeeded");
     }
@@ -322,7 +378,7 @@ class PartiesSimTest extends ReportFixture {
     @Tag("full")
     @Test
     void aScenarioThatReconfiguresRunsWithItsOwnAuthority() {
-        Workload workload = ServiceSim.of(Licences::new, Draw::anyRequest).workload();
+        Workload workload = ServiceSim.of(Licenses::new, Draw::anyRequest).workload();
         Scenario growing =
                 Simulation.reconfiguring(Simulation.generate(1, 5, workload).with(FaultPlan.EMPTY), 1);
 
@@ -346,7 +402,7 @@ class PartiesSimTest extends ReportFixture {
                         .getMessage()),
                 "violates ",
                 "faults: a replica restarts from a snapshot",
-                "new PartiesSimTest.Assign(licence1.id(), \"b\")");
+                "new PartiesSimTest.Assign(license1.id(), \"b\")");
         String report = String.valueOf(
                 assertThrows(AssertionError.class, under.apply("crash,1,250000+restart,1,260000,KILLED")::run)
                         .getMessage());

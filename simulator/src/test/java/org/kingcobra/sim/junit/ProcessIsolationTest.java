@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.sim.junit.PartiesSimTest.Licences;
+import org.kingcobra.sim.junit.PartiesSimTest.Licenses;
 import org.kingcobra.sim.junit.PartiesSimTest.Refusal;
 
 /** A replica loads its classes again exactly if they may have kept something. */
@@ -24,7 +24,7 @@ class ProcessIsolationTest {
         static final Box ALL = new Box(Map.of("a", List.of(1, Duration.ZERO, Refusal.NOT_YOURS, ClientId.AUTHORITY)));
 
         void test(Sim sim) {
-            sim.service(Licences::new);
+            sim.service(Licenses::new);
         }
     }
 

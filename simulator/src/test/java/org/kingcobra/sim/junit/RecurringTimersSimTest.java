@@ -37,7 +37,7 @@ class RecurringTimersSimTest {
                 trials.update(open -> open + 1);
                 call.every(zurich.daily(LocalTime.MIDNIGHT), new Bill(id));
                 call.every(Duration.ofMillis(100), new Heartbeat());
-                call.after(Duration.ofDays(30), new TrialEnd());
+                call.afterRunningTime(Duration.ofDays(30), new TrialEnd());
             });
             service.timer(Heartbeat.class, (heartbeat, call) -> {});
             service.timer(TrialEnd.class, (end, call) -> trials.update(open -> open - 1));

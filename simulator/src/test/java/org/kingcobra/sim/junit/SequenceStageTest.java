@@ -100,7 +100,7 @@ class SequenceStageTest extends ReportFixture {
                 if (usesCalendar) {
                     call.at(call.now().plus(TIME_TO_REPLY), expire);
                 } else {
-                    call.after(TIME_TO_REPLY, expire);
+                    call.afterRunningTime(TIME_TO_REPLY, expire);
                 }
             });
         }

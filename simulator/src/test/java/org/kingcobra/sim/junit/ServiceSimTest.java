@@ -82,7 +82,7 @@ class ServiceSimTest extends ReportFixture {
                 rented.put(locker.id(), locker);
                 income.update(old -> old + 1);
                 call.call(new Pay(1));
-                call.after(rent.time(), new LeaseExpired(locker.id()));
+                call.afterRunningTime(rent.time(), new LeaseExpired(locker.id()));
                 return locker;
             });
             service.command(
@@ -176,8 +176,9 @@ class ServiceSimTest extends ReportFixture {
         Consumer<Definition> ticking = service -> {
             service.command(
                     Count.class,
-                    (count, call) -> call.after(Duration.ZERO, new Tick()).number());
-            service.timer(Tick.class, (tick, call) -> call.after(Duration.ofHours(12), tick));
+                    (count, call) ->
+                            call.afterRunningTime(Duration.ZERO, new Tick()).number());
+            service.timer(Tick.class, (tick, call) -> call.afterRunningTime(Duration.ofHours(12), tick));
         };
         lockers(sim, ticking, random -> FOR_A_YEAR).setUp(new Count()).atEnd(lockers -> {
             throw new IllegalStateException(lockers.rented.size() + " are rented");

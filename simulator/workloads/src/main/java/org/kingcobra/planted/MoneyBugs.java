@@ -148,7 +148,7 @@ final class MoneyBugs {
                         new Edit(
                                 MAC + "CoinBook",
                                 "long line = account.newest().line();",
-                                "long line = account.newest().line(); if (payment.effectOn(key.holder()) < 0) { return; }")),
+                                "long line = account.newest().line(); if (payment.effectOn(key.holder()) < 0) { return added; }")),
                 bug(
                         "auditor-reads-events",
                         "a mint that only audits receives the events of all accounts",

@@ -70,7 +70,7 @@ final class OperationBugs {
     static List<PlantedBug> calls() {
         return List.of(
                 bug(
-                        "cancelled-command-stays-queued",
+                        "canceled-command-stays-queued",
                         "a client reports a cancelled command as not sent, but leaves it in its queue",
                         new Edit(
                                 INTERNAL + "node.client.OperationQueue",

@@ -306,9 +306,9 @@ final class ServiceBugs {
                         "the arbiters of a litigant's party may not sit, so it removes honest ones by signing up there",
                         new Edit(
                                 COURT + "Members",
-                                "!sentences.contains(key) && call.isServed(key)",
-                                "!sentences.contains(key) && call.isServed(key) && (call.ownerOf(key).isEmpty()"
-                                        + " || matter.sides().stream().map(call::ownerOf).noneMatch(call.ownerOf(key)::equals))")),
+                                "!sentences.contains(key) && call.advanced().isServed(key)",
+                                "!sentences.contains(key) && call.advanced().isServed(key) && (call.advanced().ownerOf(key).isEmpty()"
+                                        + " || matter.sides().stream().map(call.advanced()::ownerOf).noneMatch(call.advanced().ownerOf(key)::equals))")),
                 bug(
                         "absent-arbiters-lower-the-error",
                         "a panel's error applies the corrupt share only to the arbiters that can sit",
@@ -350,7 +350,7 @@ final class ServiceBugs {
                 bug(
                         "verdict-handler-acts-for-another-client",
                         "a service gets its verdict as the client that took the last step, and could spend its coins",
-                        new Edit(COURT + "ServiceDisputes", ".onBehalfOf(open.matter().claimant())", "")),
+                        new Edit(COURT + "ServiceDisputes", ".advanced().onBehalfOf(open.matter().claimant())", "")),
                 bug(
                         "seller-paid-after-conceding",
                         "a seller that concedes a dispute gets the price",
@@ -396,7 +396,7 @@ final class ServiceBugs {
                                 "close(open, Ending.of(Outcome.REJECTED), call);")),
                 bug(
                         "delays-count-outages",
-                        "an outage of the group uses up the delay of `call.after`",
+                        "an outage of the group uses up the delay of `call.afterRunningTime`",
                         in("execution.AgreedTime", "isOutage && !isManual", "false")),
                 bug(
                         "kept-reading-confirms",

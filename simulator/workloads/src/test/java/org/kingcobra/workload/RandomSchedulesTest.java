@@ -46,7 +46,7 @@ class RandomSchedulesTest {
             Mark.GREW_AND_SHRANK,
             Mark.CONVICTED_REPLICA_REPLACED,
             Mark.KEY_ROTATED,
-            Mark.ROTATION_CANCELLED,
+            Mark.ROTATION_CANCELED,
             Mark.ADDRESS_CORRECTED);
     private static final Set<Mark> BY_UPGRADE = EnumSet.of(
             Mark.VERSION_SWITCHED, Mark.VERSION_ORDERED, Mark.RELEASE_ROLLED_BACK, Mark.STOPPED_WITHOUT_VERSION);

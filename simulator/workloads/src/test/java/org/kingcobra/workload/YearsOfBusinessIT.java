@@ -173,7 +173,7 @@ class YearsOfBusinessIT {
         as("buyer").call(new Money.Pay(key("customer " + day), 99));
         as("buyer")
                 .call(new ExchangeRequests.PlaceOrder(
-                        "KC", LimitOrder.Side.BUY, random.nextInt(8, 13), 3, LimitOrder.Validity.GOOD_TILL_CANCELLED));
+                        "KC", LimitOrder.Side.BUY, random.nextInt(8, 13), 3, LimitOrder.Validity.GOOD_TILL_CANCELED));
         as("root")
                 .call(new ExchangeRequests.PlaceOrder(
                         "KC", LimitOrder.Side.SELL, 9, 3, LimitOrder.Validity.IMMEDIATE_OR_CANCEL));

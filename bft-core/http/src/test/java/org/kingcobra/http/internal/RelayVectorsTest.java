@@ -122,7 +122,7 @@ class RelayVectorsTest {
             generated {} {"value":{"value":"00FF"}}
             """;
 
-    public enum Colour {
+    public enum Color {
         RED,
         BLUE
     }
@@ -138,7 +138,7 @@ class RelayVectorsTest {
             int count,
             long amount,
             String text,
-            Colour colour,
+            Color color,
             ByteString data,
             List<Long> numbers,
             List<String> words,
@@ -177,7 +177,7 @@ class RelayVectorsTest {
             SortedSet<Integer> sizes,
             Map<String, Long> stock,
             Map<Integer, Optional<String>> notes,
-            Map<Instant, Set<Colour>> rates,
+            Map<Instant, Set<Color>> rates,
             Map<Circle, Boolean> areas,
             Optional<Character> letter,
             Map<Character, Character> letters)
@@ -279,7 +279,7 @@ class RelayVectorsTest {
                 0,
                 0,
                 "",
-                Colour.RED,
+                Color.RED,
                 ByteString.EMPTY,
                 List.of(),
                 List.of(),
@@ -297,7 +297,7 @@ class RelayVectorsTest {
                 -1,
                 Long.MIN_VALUE,
                 Character.toString(0xFEFF) + Character.toString(0x1F40D),
-                Colour.BLUE,
+                Color.BLUE,
                 ByteString.fromHex("00"),
                 List.of(0L, Long.MAX_VALUE),
                 List.of("", "a"),
@@ -312,12 +312,12 @@ class RelayVectorsTest {
     /** Returns the first envelope. */
     private ByteString addRequests() throws IOException {
         ObjectNode command = addValue(full(), """
-                {"flag":true,"count":-1,"amount":"-9223372036854775808","text":"\\ufeff\\ud83d\\udc0d","colour":"BLUE",
+                {"flag":true,"count":-1,"amount":"-9223372036854775808","text":"\\ufeff\\ud83d\\udc0d","color":"BLUE",
                  "data":"00","numbers":["0","9223372036854775807"],"words":["","a"],"maybe":0,
                  "shape":{"Circle":{"radius":0.5}},"at":"1969-12-31T23:59:58.500Z",
                  "span":"PT-1.5S","price":"1.50","letter":"x"}""");
         addValue(zero(), """
-                {"flag":false,"count":0,"amount":"0","text":"","colour":"RED","data":"","numbers":[],"words":[],
+                {"flag":false,"count":0,"amount":"0","text":"","color":"RED","data":"","numbers":[],"words":[],
                  "maybe":null,"shape":{"Dot":{}},"at":"1970-01-01T00:00:00Z","span":"PT0S",
                  "price":"0","letter":"\\u0000"}""");
         Find find = new Find(CALLER.id());

@@ -38,8 +38,8 @@ final class Convictions {
     /** Three signature checks. Each byte of the evidence costs a further step. */
     private static final long ACCUSATION_STEPS = 1 << 15;
 
-    /** The offence that an accusation proves. */
-    record Charge(int replica, ClientId key, Kind offence, long sequence, ByteString evidence) {}
+    /** The offense that an accusation proves. */
+    record Charge(int replica, ClientId key, Kind offense, long sequence, ByteString evidence) {}
 
     final BatchFingerprints batches;
 
@@ -68,7 +68,7 @@ final class Convictions {
      */
     void inherit(Convictions old, List<ClientId> confirmed) {
         for (Conviction each : old.list()) {
-            if (each.offence() != Kind.CONTRADICTS_ITS_BATCH
+            if (each.offense() != Kind.CONTRADICTS_ITS_BATCH
                     || each.lift().isPresent()
                     || !old.isMember(each.key())
                     || confirmed.contains(each.key())) {
@@ -82,7 +82,7 @@ final class Convictions {
         historyId = known;
     }
 
-    /** On ACCUSE, if the evidence proves a new offence of a member: record the conviction. A refusal has no consequence. */
+    /** On ACCUSE, if the evidence proves a new offense of a member: record the conviction. A refusal has no consequence. */
     Reply accuse(Ordered command, AccusationProto accusation, SignatureCheck signatures) {
         work.spend(ACCUSATION_STEPS + Math.min(accusation.getSerializedSize(), Limits.ACCUSATION_BYTES_MAX));
         return judge(accusation, command.sequence() - 1, signatures)
@@ -140,15 +140,15 @@ final class Convictions {
         }
         Attestation batch = signed.get();
         ByteString named = batch.getHistory().isEmpty() ? chain.groupId().bytes() : batch.getHistory();
-        Kind offence;
+        Kind offense;
         if (SignedReplies.signerOfNonsense(reply, chain.groupId(), chain.newest(), signatures)
                 .isPresent()) {
-            offence = Kind.SIGNED_NONSENSE;
+            offense = Kind.SIGNED_NONSENSE;
         } else if (!named.equals(historyId.bytes())) {
             return Decoded.invalid(CoreReason.REPLY_OF_OTHER_HISTORY.with());
         } else if (batch.getSequence() > executed) {
             // That batch's chain head covers this accusation, so no replica can have computed it before signing.
-            offence = Kind.CONTRADICTS_ITS_BATCH;
+            offense = Kind.CONTRADICTS_ITS_BATCH;
         } else if (!batches.holds(batch.getSequence(), executed)) {
             return Decoded.invalid(CoreReason.REPLY_TOO_OLD.with(BatchFingerprints.BATCHES_KEPT));
         } else if (batches.excuses(batch.getSequence())) {
@@ -156,10 +156,10 @@ final class Convictions {
         } else if (!batches.contradicts(batch.getSequence(), batch.getChainHead(), batch.getRoot())) {
             return Decoded.invalid(CoreReason.REPLY_IS_CORRECT.with(batch.getSequence()));
         } else {
-            offence = Kind.CONTRADICTS_ITS_BATCH;
+            offense = Kind.CONTRADICTS_ITS_BATCH;
         }
         ClientId key = chain.newest().key(batch.getReplica()).orElseThrow();
-        return Decoded.valid(new Charge(batch.getReplica(), key, offence, batch.getSequence(), bytes));
+        return Decoded.valid(new Charge(batch.getReplica(), key, offense, batch.getSequence(), bytes));
     }
 
     private Decoded<Charge> unlessSettled(Charge charge) {
@@ -190,7 +190,7 @@ final class Convictions {
                                 .holder(charge.replica())
                                 .orElseThrow()
                                 .party(),
-                        charge.offence(),
+                        charge.offense(),
                         charge.sequence(),
                         command.client(),
                         command.sequence(),
@@ -274,8 +274,8 @@ final class Convictions {
                 old.replica(),
                 old.key(),
                 old.party(),
-                old.offence(),
-                old.offenceSequence(),
+                old.offense(),
+                old.offenseSequence(),
                 old.accuser(),
                 old.sequence(),
                 old.time(),

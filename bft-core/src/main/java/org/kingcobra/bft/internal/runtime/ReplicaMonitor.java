@@ -668,7 +668,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
                         "replica {} records that {} {}. Run 'kingcobra status': if that shows a split, the service may be to blame",
                         replicaId,
                         record.accused(conviction).name(),
-                        conviction.describeOffence());
+                        conviction.describeOffense());
             }
         }
         convictedVoters = record.convictedVoters();

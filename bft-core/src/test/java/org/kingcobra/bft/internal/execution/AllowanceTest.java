@@ -95,7 +95,7 @@ class AllowanceTest {
         service.action(Hoard.class, (hoard, call) -> call.every(Duration.ofMinutes(1), hoard));
         service.action(
                 HoardWithoutClient.class,
-                (hoard, call) -> call.withoutClient().every(Duration.ofMinutes(1), new Hoard()));
+                (hoard, call) -> call.advanced().withoutClient().every(Duration.ofMinutes(1), new Hoard()));
         service.timer(Hoard.class, (hoard, call) -> files.put(call.nextId(), "x".repeat(4_000)));
         return files;
     });
@@ -117,12 +117,14 @@ class AllowanceTest {
                 Subscribe.class,
                 (any, call) -> subscriptions.open(call.nextId(), 0L, call, Reason.TOO_MANY, Reason.FULL));
         service.action(Rent.class, (any, call) -> stalls.open(call.nextId(), 0L, call, Reason.TOO_MANY, Reason.FULL));
-        service.action(Remind.class, (remind, call) -> call.after(Duration.ofDays(9), "x".repeat(remind.characters())));
+        service.action(
+                Remind.class,
+                (remind, call) -> call.afterRunningTime(Duration.ofDays(9), "x".repeat(remind.characters())));
         service.timer(String.class, (text, call) -> {});
         service.event(Announce.class);
         service.retainEvents(512, 1 << 20, Duration.ofDays(1));
         service.action(Announce.class, (event, call) -> call.publish(event));
-        service.action(AnnounceLater.class, (later, call) -> call.after(Duration.ZERO, later));
+        service.action(AnnounceLater.class, (later, call) -> call.afterRunningTime(Duration.ZERO, later));
         service.timer(AnnounceLater.class, (later, call) -> call.publish(new Announce()));
         return stalls;
     });

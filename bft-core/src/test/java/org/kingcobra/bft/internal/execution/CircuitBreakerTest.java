@@ -59,7 +59,7 @@ class CircuitBreakerTest {
             service.event(Planned.class);
             service.action(PlanLoan.class, (plan, call) -> {
                 call.at(Instant.EPOCH, new Remind());
-                call.broadcast(new Planned());
+                call.advanced().broadcast(new Planned());
             });
             service.query(Forecast.class, forecast -> 1);
             service.timer(Remind.class, (remind, call) -> ran.add("timer"));

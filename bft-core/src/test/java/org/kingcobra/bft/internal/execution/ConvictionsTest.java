@@ -148,8 +148,8 @@ class ConvictionsTest {
                 List.of(
                         conviction.replica(),
                         conviction.key(),
-                        conviction.offence(),
-                        conviction.offenceSequence(),
+                        conviction.offense(),
+                        conviction.offenseSequence(),
                         conviction.accuser(),
                         conviction.sequence()));
         assertEquals(
@@ -192,7 +192,7 @@ class ConvictionsTest {
         assertEquals(
                 List.of(Kind.CONTRADICTS_ITS_BATCH, Kind.CONTRADICTS_ITS_BATCH, Kind.SIGNED_NONSENSE),
                 group.executor.faultRecord().convictions().stream()
-                        .map(Conviction::offence)
+                        .map(Conviction::offense)
                         .toList());
     }
 
@@ -239,7 +239,7 @@ class ConvictionsTest {
         group.order(KEYS.get(4), accusation).orThrow();
         assertEquals(
                 Kind.VOTED_TWICE,
-                group.executor.faultRecord().convictions().get(0).offence());
+                group.executor.faultRecord().convictions().get(0).offense());
     }
 
     @Test

@@ -75,7 +75,7 @@ class DeadlinesTest {
         var once = new IdempotencyService.ExecuteOnce(
                 "pay-17", NamedRequest.TAG, NamedRequest.payloadOf(new Pay()), "x".repeat(300), 0);
         group.client(ALICE).call(once);
-        RequestIds.submit(group.client("eve"), "starts-the-ageing", new IdempotencyService.Withdraw())
+        RequestIds.submit(group.client("eve"), "starts-the-aging", new IdempotencyService.Withdraw())
                 .join();
         group.advance(Duration.ofMinutes(1));
         ByteString held = signedAt(group.agreedTimeMicros(), once);

@@ -116,7 +116,7 @@ class HostilePartyTest {
                 new LeasedMap.Terms(PLACES, PLACES, Long.MAX_VALUE / 2, 1),
                 (removed, call) -> {});
         service.action(Store.class, (store, call) -> texts.put(call.nextId(), store.text()));
-        service.action(StoreLater.class, (store, call) -> call.after(Duration.ZERO, store.text()));
+        service.action(StoreLater.class, (store, call) -> call.afterRunningTime(Duration.ZERO, store.text()));
         service.timer(String.class, (text, call) -> texts.put(call.nextId(), text.repeat(CAPACITY_BYTES)));
         service.action(
                 Lease.class,

@@ -83,7 +83,9 @@ class PermitServiceTest {
         });
         service.event(Counted.class, (subject, reader) -> reader.mayView(new ClientId(ByteString.fromHex(subject))));
         service.command(
-                ShowStanding.class, (show, call) -> List.of(call.isRevoked(show.other()), call.isServed(show.other())));
+                ShowStanding.class,
+                (show, call) ->
+                        List.of(call.isRevoked(show.other()), call.advanced().isServed(show.other())));
         service.query(Views.class, (views, reader) -> reader.mayView(views.other()));
         service.command(Nested.class, (nested, call) -> call.call(nested.inner()));
         return counts;

@@ -127,18 +127,18 @@ final class LoadPage {
             List<Interval> shown = Lists.partition(intervals, merged).stream()
                     .map(part -> Collections.max(part, byLatency))
                     .toList();
-            // The peaks of two steps can be neighbours, so each label stands in the middle of its step.
-            List<Interval> labelled = new ArrayList<>();
+            // The peaks of two steps can be neighbors, so each label stands in the middle of its step.
+            List<Interval> labeled = new ArrayList<>();
             if (curves.isEmpty() && steps.size() > 1) {
                 Multimaps.asMap(Multimaps.index(shown, Interval::step))
                         .values()
-                        .forEach(step -> labelled.add(step.get(step.size() / 2)));
+                        .forEach(step -> labeled.add(step.get(step.size() / 2)));
             }
             List<Point> points = new ArrayList<>();
             for (Interval each : shown) {
                 String rate = LoadReport.number(steps.get(each.step() - 1).offeredPerSecond()) + "/s";
                 points.add(new Point(
-                        each.endSeconds(), line.millis(each.latencyMillis()), labelled.contains(each) ? rate : ""));
+                        each.endSeconds(), line.millis(each.latencyMillis()), labeled.contains(each) ? rate : ""));
             }
             curves.add(new Curve(line.name(), line.color(), false, points));
         }

@@ -159,10 +159,10 @@ final class RunStatistics {
         line(text, "schedules with W > 1", share(pipelined));
     }
 
-    /** The statuses of the library, and those that services list in a catalogue. */
+    /** The statuses of the library, and those that services list in a catalog. */
     private static Stream<String> statuses() {
-        Stream<Status> ofServices = ServiceLoader.load(Statuses.Catalogue.class).stream()
-                .flatMap(catalogue -> catalogue.get().statuses().stream());
+        Stream<Status> ofServices = ServiceLoader.load(Statuses.Catalog.class).stream()
+                .flatMap(catalog -> catalog.get().statuses().stream());
         return Stream.concat(Stream.of(CoreStatus.values()), ofServices)
                 .filter(status -> status.code() != CoreStatus.DONE.code() && status.code() != CoreStatus.REFUSED.code())
                 .map(Status::name);

@@ -14,7 +14,7 @@ class TextTableTest {
                 signatures  Ed25519 by Some Provider
                 engine      bftsmart; the replicas and clients of a group share one process
                 method      2 windows of 1000 ms after a warm-up; peers take turns window by window; \
-                ratios are of neighbouring windows
+                ratios are of neighboring windows
 
                                                  a second  [min .. max]                   CPU us   less JIT     p50 ms     p99 ms   B each  \
                 times its peer [min .. max]

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "convictions",
         description = "Lists the replicas that the group has proven to be faulty. A replica is convicted when its own"
-                + " signature proves a fault, such as a false answer. Each entry shows the offence, the time and"
+                + " signature proves a fault, such as a false answer. Each entry shows the offense, the time and"
                 + " the evidence.")
 public final class ConvictionsCommand extends Subcommand {
     @Mixin
@@ -105,9 +105,9 @@ public final class ConvictionsCommand extends Subcommand {
         return text.toString();
     }
 
-    /** One line: the replica, its offence and the consequence. */
+    /** One line: the replica, its offense and the consequence. */
     static String summary(FaultRecord record, Conviction conviction) {
-        return SafeText.line(record.accused(conviction).name() + " " + conviction.describeOffence() + "; "
+        return SafeText.line(record.accused(conviction).name() + " " + conviction.describeOffense() + "; "
                 + outcome(record, conviction));
     }
 
@@ -134,7 +134,7 @@ public final class ConvictionsCommand extends Subcommand {
     }
 
     private static String ground(Conviction conviction) {
-        return switch (conviction.offence()) {
+        return switch (conviction.offense()) {
             case CONTRADICTS_ITS_BATCH -> "its signed reply, which the group's own history refutes";
             case SIGNED_NONSENSE -> "its signed reply";
             case PROPOSED_A_FORGERY -> "its signed proposal";
@@ -166,8 +166,8 @@ public final class ConvictionsCommand extends Subcommand {
             ClientId key,
             String party,
             boolean retired,
-            String offence,
-            long offenceBatch,
+            String offense,
+            long offenseBatch,
             ClientId accuser,
             long batch,
             Instant time,
@@ -196,8 +196,8 @@ public final class ConvictionsCommand extends Subcommand {
                 each.key(),
                 each.party(),
                 record.accused(each).isRetired(),
-                each.offence().name(),
-                each.offenceSequence(),
+                each.offense().name(),
+                each.offenseSequence(),
                 each.accuser(),
                 each.sequence(),
                 each.time(),

@@ -43,7 +43,7 @@ final class StatusDetections {
                         conviction.key().toHex(),
                         record.accused(conviction).name(),
                         "proof",
-                        conviction.describeOffence()));
+                        conviction.describeOffense()));
             }
         }
         record.advice().ifPresent(lines);

@@ -150,7 +150,7 @@ final class ServiceMeters implements AutoCloseable {
             boolean isListed = owner != Owner.OTHER && series.size() < SUBJECTS_MAX;
             series.add(tags.and("evidence", warning.evidenceWord())
                     .and("subject", isListed ? SafeText.line(warning.name()) : "(see kingcobra status)")
-                    .and("offence", isListed && warning.evidence().isPresent() ? SafeText.line(warning.reason()) : ""));
+                    .and("offense", isListed && warning.evidence().isPresent() ? SafeText.line(warning.reason()) : ""));
         }
         Gauge.builder("kingcobra.service.warnings", series::size)
                 .description("Services, sensors, keys, channels or types that need attention")

@@ -114,7 +114,7 @@ final class BrokerSession {
 
     /** Returns once the broker has acknowledged all messages. */
     void publish(List<Output> messages) throws InterruptedException {
-        List<CompletableFuture<Mqtt3Publish>> acknowledgements = messages.stream()
+        List<CompletableFuture<Mqtt3Publish>> acknowledgments = messages.stream()
                 .map(message -> client.publishWith()
                         .topic(message.topic())
                         .payload(message.json().getBytes(StandardCharsets.UTF_8))
@@ -124,7 +124,7 @@ final class BrokerSession {
                 .toList();
         for (int i = 0; i < messages.size(); i++) {
             await(
-                    acknowledgements.get(i),
+                    acknowledgments.get(i),
                     "a message fails, so let this user write " + messages.get(i).topic() + ", retained and at QoS 1");
         }
     }

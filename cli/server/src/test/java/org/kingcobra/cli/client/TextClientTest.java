@@ -39,10 +39,10 @@ import org.kingcobra.mac.Money;
 
 class TextClientTest {
     /** Each line is "signer[#id] command => reply", where the reply may be a pattern. $R is the last request. */
-    private static void assertDialogue(String dialogue) throws UsageException {
+    private static void assertDialog(String dialog) throws UsageException {
         try (TextGroup group = new TextGroup()) {
             String request = "";
-            for (String line : dialogue.lines().toList()) {
+            for (String line : dialog.lines().toList()) {
                 Matcher parts =
                         Pattern.compile("(\\w+)(?:#(\\w+))? (.*) => (.*)").matcher(line.replace("$R", request));
                 assertTrue(parts.matches(), line);
@@ -81,7 +81,7 @@ class TextClientTest {
 
     @Test
     void eachVerbOfTheLedgerWorksInAFurtherAsset() throws UsageException {
-        assertDialogue("""
+        assertDialog("""
                 authority define-asset EUR gateway 2 => OK defined=EUR issuer=gateway
                 alice assets => OK asset=EUR issuer=gateway decimals=2 cap=none; asset=coin issuer=\\(vote\\) .*; assets=2
                 alice in EUR mint 950 alice => REFUSED NOT_THE_MINT.*
@@ -210,7 +210,7 @@ class TextClientTest {
 
     @Test
     void moneyAndMarket() throws UsageException {
-        assertDialogue("""
+        assertDialog("""
                 alice mint 5 alice => REFUSED NOT_THE_AUTHORITY
                 authority mint 100 alice 10 => OK minted=100 to=alice coins=1-10
                 authority mint 15 alice 10 => INVALID expected an amount that is a multiple of 10, got 15
@@ -246,7 +246,7 @@ class TextClientTest {
 
     @Test
     void theAuthorityListsAndRefundsTheEscrowsOfAService() throws UsageException {
-        assertDialogue("""
+        assertDialog("""
                 authority mint 100 bob => OK .*
                 authority mint 20 alice => OK .*
                 bob join Bob => OK .*
@@ -261,7 +261,7 @@ class TextClientTest {
 
     @Test
     void disputesAndCitations() throws UsageException {
-        assertDialogue("""
+        assertDialog("""
                 authority mint 200 bob 100 => OK .*
                 authority mint 100 alice 10 => OK .*
                 bob join Bob => OK .*
@@ -326,7 +326,7 @@ class TextClientTest {
 
     @Test
     void sensors() throws UsageException {
-        assertDialogue("""
+        assertDialog("""
                 authority channel hall C 1h 1 1 alice door=bob roof@authority => OK sensors=3 tau=1
                 alice reading hall alice 2 => OK sensor=alice
                 alice reading hall alice 2 => REFUSED DUPLICATE
@@ -362,7 +362,7 @@ class TextClientTest {
 
     @Test
     void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
-        assertDialogue("""
+        assertDialog("""
                 alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3, but the free coins are worth 0
                 authority#a mint 3 alice => OK minted=3 to=alice coins=1
                 authority#a mint  3 alice => OK minted=3 to=alice coins=1

@@ -162,7 +162,7 @@ class BootstrapCommandsTest {
         }
         assertEquals(100, group.service(LedgerService.class).balance(friend));
         assertTrue(group.client("a")
-                .submit(new CourtCommands.Lift(friend, "a favour"))
+                .submit(new CourtCommands.Lift(friend, "a favor"))
                 .join()
                 .is(CoreStatus.APPROVAL_RECORDED));
     }

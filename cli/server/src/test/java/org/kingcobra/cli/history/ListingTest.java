@@ -118,11 +118,12 @@ class ListingTest {
         service.action(
                 Rent.class, (rent, call) -> lockers.open(rent.locker(), "", call, Reason.TOO_MUCH, Reason.TOO_MUCH));
         service.action(Order.class, ListingTest::execute);
-        service.action(Schedule.class, (schedule, call) -> call.after(Duration.ZERO, new Charge(schedule.order())));
+        service.action(
+                Schedule.class, (schedule, call) -> call.afterRunningTime(Duration.ZERO, new Charge(schedule.order())));
         service.timer(Charge.class, (charge, call) -> execute(charge.order(), call));
         service.action(Watch.class, (watch, call) -> {
             call.every(Duration.ofSeconds(1), new Poll());
-            call.withoutClient().every(Duration.ofSeconds(1), new Sweep());
+            call.advanced().withoutClient().every(Duration.ofSeconds(1), new Sweep());
         });
         service.timer(Poll.class, (poll, call) -> {});
         service.timer(Sweep.class, (sweep, call) -> {});

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.Subcommand;
@@ -25,7 +25,7 @@ import org.kingcobra.cli.table.TimeText;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.economy.flow.FlowWindows;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
-import org.kingcobra.mac.economy.flow.PovertyProgramme;
+import org.kingcobra.mac.economy.flow.PovertyProgram;
 import org.kingcobra.mac.economy.flow.TrailAudit;
 import org.kingcobra.picture.HtmlReport;
 import picocli.CommandLine.Command;
@@ -263,7 +263,7 @@ public final class FlowCommand extends Subcommand {
             report.addMaximumFlow(party(graph, ends.get(0)), party(graph, ends.get(1)), windows);
         }
         if (policy.length > 0) {
-            report.addRedistribution(new PovertyProgramme.Policy(policy[0], policy[1], policy[2]), exempt);
+            report.addRedistribution(new PovertyProgram.Policy(policy[0], policy[1], policy[2]), exempt);
         }
         report.addStructure(degrees[0], degrees[1]);
         report.addAnomalies(exempt);

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.TextColumns;
 import org.kingcobra.mac.economy.flow.ColoredMoney;
@@ -39,7 +39,7 @@ import org.kingcobra.mac.economy.flow.LorenzCurve;
 import org.kingcobra.mac.economy.flow.MaximumFlow;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
-import org.kingcobra.mac.economy.flow.PovertyProgramme;
+import org.kingcobra.mac.economy.flow.PovertyProgram;
 import org.kingcobra.mac.economy.flow.TrailAudit;
 import org.kingcobra.mac.economy.flow.VertexCut;
 import org.kingcobra.mac.economy.price.PriceSeries;
@@ -223,8 +223,8 @@ final class FlowReport {
                                 exact(taxed.shortfall()).setScale(Math.max(0, rate.scale())))));
     }
 
-    void addRedistribution(PovertyProgramme.Policy policy, Set<String> exempt) {
-        PovertyProgramme.Plan<String> plan = new PovertyProgramme<>(
+    void addRedistribution(PovertyProgram.Policy policy, Set<String> exempt) {
+        PovertyProgram.Plan<String> plan = new PovertyProgram<>(
                         Maps.filterKeys(holdings, party -> !exempt.contains(party)), Map.of(), policy)
                 .solve();
         Map<String, Long> balances = new TreeMap<>(holdings);
@@ -233,7 +233,7 @@ final class FlowReport {
         curves.put("after redistribution", after);
         add(
                 "Redistribution",
-                "An optimum of the poverty programme. It is a proposal: no coin was moved.",
+                "An optimum of the poverty program. It is a proposal: no coin was moved.",
                 ImmutableMap.of(
                         "moved",
                         plan.moved(),

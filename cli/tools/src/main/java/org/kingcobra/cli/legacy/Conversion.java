@@ -95,7 +95,7 @@ final class Conversion {
     }
 
     /** Names are in lower camel case, as JSON has them. */
-    void summarise(String name, Object value) {
+    void summarize(String name, Object value) {
         summary.put(name, value);
     }
 

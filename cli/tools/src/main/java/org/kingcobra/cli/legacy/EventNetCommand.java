@@ -81,13 +81,13 @@ public final class EventNetCommand extends Subcommand {
                 List<String> reasons =
                         graph.reasonsAgainst(run.accept("order", EventNetText.parseOrder(run.readText(order.get()))));
                 reasons.forEach(reason -> problems.add("in the order, " + reason));
-                run.summarise("orderIsValid", reasons.isEmpty());
+                run.summarize("orderIsValid", reasons.isEmpty());
             }
             run.writeText(orderOutput, () -> EventNetText.formatOrder(graph.order(), firstIndex()));
             run.writeText(verticesOutput, () -> EventNetText.formatVertices(graph.events()));
             run.writeText(edgesOutput, () -> EventNetText.formatEdges(graph.edges()));
         }
-        run.summarise("refused", run.refusals().rows().size());
+        run.summarize("refused", run.refusals().rows().size());
         return run.finish(run.refusals(), problems);
     }
 
@@ -105,7 +105,7 @@ public final class EventNetCommand extends Subcommand {
         try {
             return Optional.of(CausalGraph.of(declared, edges));
         } catch (CausalGraph.CycleException e) {
-            run.summarise("cycle", e.cycle());
+            run.summarize("cycle", e.cycle());
             problems.add("the edges form a cycle, so no order exists and no file is written; remove one of its edges");
             return Optional.empty();
         } catch (IllegalArgumentException e) {
@@ -126,11 +126,11 @@ public final class EventNetCommand extends Subcommand {
                     graph.causes(event.name()),
                     event.partakers());
         }
-        run.summarise("events", events.rows().size());
-        run.summarise("edges", graph.edges().size());
-        run.summarise("chains", graph.chains());
-        run.summarise("orderedPairs", graph.orderedPairs());
-        run.summarise("concurrentPairs", graph.concurrentPairs());
+        run.summarize("events", events.rows().size());
+        run.summarize("edges", graph.edges().size());
+        run.summarize("chains", graph.chains());
+        run.summarize("orderedPairs", graph.orderedPairs());
+        run.summarize("concurrentPairs", graph.concurrentPairs());
     }
 
     private void compare(CausalGraph graph, Table comparisons) throws UsageException {

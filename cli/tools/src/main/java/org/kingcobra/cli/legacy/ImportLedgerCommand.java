@@ -82,19 +82,19 @@ public final class ImportLedgerCommand extends Subcommand {
             compare(entries, run.accept("edges", HyperLedgerText.parseEdges(run.readText(edges.get()))), problems);
         }
         List<CoinText> coins = entries.stream().map(Entry::coin).distinct().toList();
-        run.summarise("transactions", entries.size());
-        run.summarise("turnover", read.turnover());
-        run.summarise(
+        run.summarize("transactions", entries.size());
+        run.summarize("turnover", read.turnover());
+        run.summarize(
                 "parties",
                 entries.stream()
                         .flatMap(entry -> Stream.of(entry.buyer(), entry.seller()))
                         .distinct()
                         .count());
-        run.summarise("coins", coins.size());
-        run.summarise(
+        run.summarize("coins", coins.size());
+        run.summarize(
                 "nonstandardIds",
                 coins.stream().filter(coin -> !coin.isStandardUuid()).count());
-        run.summarise("refused", run.refusals().rows().size());
+        run.summarize("refused", run.refusals().rows().size());
         run.writeText(ledgerOutput, () -> HyperLedgerText.format(entries));
         run.writeText(edgesOutput, () -> HyperLedgerText.formatEdges(entries));
         run.writeText(eventsOutput, () -> EventNetText.formatVertices(read.events()));

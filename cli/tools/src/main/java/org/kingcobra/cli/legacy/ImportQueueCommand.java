@@ -39,16 +39,16 @@ public final class ImportQueueCommand extends Subcommand {
     public Integer call() throws UsageException, IOException {
         ByteString file = run.read(input);
         LegacyImport read = LegacyImport.of(file);
-        run.summarise("records", read.records());
-        run.summarise(
+        run.summarize("records", read.records());
+        run.summarize(
                 "distinctIds",
                 read.applied().stream().map(LegacyMessage::id).distinct().count());
-        run.summarise("accepted", read.applied().size());
-        run.summarise("duplicates", read.duplicates().size());
-        run.summarise("malformed", read.malformed().size());
-        run.summarise("refused", read.records() - read.applied().size());
-        run.summarise("replies", read.replies());
-        run.summarise("garbageTails", read.garbageTails());
+        run.summarize("accepted", read.applied().size());
+        run.summarize("duplicates", read.duplicates().size());
+        run.summarize("malformed", read.malformed().size());
+        run.summarize("refused", read.records() - read.applied().size());
+        run.summarize("replies", read.replies());
+        run.summarize("garbageTails", read.garbageTails());
         Table messages = run.table("messages", "kind", "id", "body");
         read.applied()
                 .forEach(message ->

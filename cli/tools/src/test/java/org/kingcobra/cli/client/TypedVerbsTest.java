@@ -90,8 +90,8 @@ class TypedVerbsTest {
             EnumSet.allOf(Verb.class));
 
     /** Each line is "command => reply", where the reply may be a pattern. */
-    private void assertDialogue(String dialogue) {
-        dialogue.replace("$ALICE", ALICE.toHex())
+    private void assertDialog(String dialog) {
+        dialog.replace("$ALICE", ALICE.toHex())
                 .lines()
                 .forEach(line -> assertLinesMatch(
                         List.of(line.substring(line.indexOf(" => ") + 4)),
@@ -102,7 +102,7 @@ class TypedVerbsTest {
 
     @Test
     void commandsAndQueriesAreAnsweredInJsonAndRefusalsByName() {
-        assertDialogue("""
+        assertDialog("""
                 call Restock {"sku": "green tea", "amount": 5} => OK {"free":"5","held":"0"}
                 call Reserve {"sku":"green tea","amount":3,"time":"60s"} => OK {"id":"1","owner":"$ALICE","sku":"green tea","amount":3,"timer":{"number":"1"}}
                 call Reserve {"sku":"green tea","amount":3,"time":"PT1M"} => REFUSED OUT_OF_STOCK
@@ -116,7 +116,7 @@ class TypedVerbsTest {
 
     @Test
     void aConstructorTidiesItsFieldsOrGivesItsReason() {
-        assertDialogue("""
+        assertDialog("""
                 call zoo.Feed {"kilos":2} => OK "2.0"
                 call zoo.Feed {"kilos":0} => REFUSED MALFORMED_COMMAND .*Feed rejects its fields: the animals are hungry
                 call zoo.Echo {"animal":{"Bird":"KIWI"},"nap":"1s","fee":-1} => REFUSED .*: a fee is not negative
@@ -128,7 +128,7 @@ class TypedVerbsTest {
 
     @Test
     void anErrorNamesTheFieldAndListsTheAlternatives() {
-        assertDialogue("""
+        assertDialog("""
                 call reserve {} => INVALID the group has no command or query "reserve"; .*: Reserve, Confirm, Restock, StockOf, .*zoo.\\*
                 call Echo {} => INVALID .*: zoo.Echo, Confirm, .*
                 call Restock {"sku":"tea","count":1} => INVALID Restock has no field "count": expected [sku, amount]
@@ -150,14 +150,14 @@ class TypedVerbsTest {
     @Test
     void theDescriptionFollowsTheActiveVersion() {
         group.switchTo(zoo.tag(), 1);
-        assertDialogue("""
+        assertDialog("""
                 describe zoo.Close => INVALID the group has no request or event .*
                 call zoo.Echo {"age":1} => INVALID zoo.Echo has no field "age".*
                 describe zoo.Echo => OK zoo: query zoo.Echo .*"fee": big_decimal} -> zoo.Echo;.* Bird = "KIWI";.*
                 describe Reserve => OK inventory: command Reserve {"sku": string, "amount": int32, "time": duration} -> Hold;   Hold = {"id": int64, "owner": client_id, "sku": string, "amount": int32, "timer": kingcobra.TimerId};   kingcobra.TimerId = {"number": int64}
                 """);
         group.switchTo(zoo.tag(), 2);
-        assertDialogue("describe zoo.Close => OK zoo: command zoo.Close {} -> Done;   Done = \"DONE\"");
+        assertDialog("describe zoo.Close => OK zoo: command zoo.Close {} -> Done;   Done = \"DONE\"");
     }
 
     @Test
@@ -172,7 +172,7 @@ class TypedVerbsTest {
 
     @Test
     void eventsArePrintedAsJson() throws InterruptedException {
-        assertDialogue("""
+        assertDialog("""
                 call Restock {"sku":"tea","amount":5} => OK .*
                 call Reserve {"sku":"tea","amount":3,"time":"500ms"} => OK .*
                 """);

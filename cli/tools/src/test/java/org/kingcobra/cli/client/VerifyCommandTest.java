@@ -278,7 +278,7 @@ class VerifyCommandTest {
         CommandRun run = verify(file);
         assertSays(ExitCode.OK, "Replica 3 (key " + REPLICAS.get(3).id().toHex() + ") is faulty", run);
 
-        assertSays(ExitCode.OK, "\"offence\":\"SIGNED_NONSENSE\",\"sequence\":9", verify(file, "--json"));
+        assertSays(ExitCode.OK, "\"offense\":\"SIGNED_NONSENSE\",\"sequence\":9", verify(file, "--json"));
     }
 
     private ByteString nonsense(int replica) {

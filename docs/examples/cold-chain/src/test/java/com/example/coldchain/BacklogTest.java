@@ -20,27 +20,37 @@ import org.kingcobra.mac.*;
 /** Neither litigant may gain from a backlog, an outage, a failing listener or its own silence. */
 class BacklogTest {
     record Flood() implements Command<Answer.Done> {}
+
     record Fill() implements Command<Answer.Done> {}
     /** Has the effect of the authority's refund, whose command is not in the stable API. */
     record CloseEscrow(EscrowId escrow) implements Command<Long> {}
+
     record Chore() {}
 
     private boolean isBroken;
     private final ClientId bank = ServiceHarness.identity("bank").id();
     private final ServiceHarness group = ServiceHarness.with(
-            Ledger.mount(LedgerConfiguration.defaults(bank, 1_000_000)),
-            FusionService.MOUNT,
-            Court.mount(CourtRules.defaults(bank, keys("a", "b", "c", "d", "e", "f", "g"))),
-            Services.mount("cold-chain", service -> {
-                service.action(Flood.class, (flood, call) -> call.after(Duration.ZERO, new Chore()));
-                service.capacity(16_000);
-                var ballast = service.map("ballast", Integer.class, String.class);
-                service.action(Fill.class, (fill, call) -> call.withoutQuota(() -> ballast.update(0, "", old -> "x".repeat(16_000))));
-                service.command(CloseEscrow.class, (close, call) -> call.call(new Money.Refund(close.escrow())));
-                service.timer(Chore.class, (chore, call) -> service.spend(1_500_000));
-                service.on(StageChanged.class, (change, call) -> call.require(!isBroken || change.stage() != REFUNDED, Refusal.WRONG_STAGE));
-                return new ColdChain(service);
-            })).expectingFailures();
+                    Ledger.mount(LedgerConfiguration.defaults(bank, 1_000_000)),
+                    FusionService.MOUNT,
+                    Court.mount(CourtRules.defaults(bank, keys("a", "b", "c", "d", "e", "f", "g"))),
+                    Services.mount("cold-chain", service -> {
+                        service.action(Flood.class, (flood, call) -> call.afterRunningTime(Duration.ZERO, new Chore()));
+                        service.capacity(16_000);
+                        var ballast = service.map("ballast", Integer.class, String.class);
+                        service.action(
+                                Fill.class,
+                                (fill, call) ->
+                                        call.withoutQuota(() -> ballast.update(0, "", old -> "x".repeat(16_000))));
+                        service.command(
+                                CloseEscrow.class, (close, call) -> call.call(new Money.Refund(close.escrow())));
+                        service.timer(Chore.class, (chore, call) -> service.spend(1_500_000));
+                        service.on(
+                                StageChanged.class,
+                                (change, call) ->
+                                        call.require(!isBroken || change.stage() != REFUNDED, Refusal.WRONG_STAGE));
+                        return new ColdChain(service);
+                    }))
+            .expectingFailures();
     private final Client shipper = group.client("shipper");
     private final Client carrier = group.client("carrier");
     private final Book terms = new Book(carrier.id(), 100, 8, 2, keys("x", "y", "z"));
@@ -69,7 +79,9 @@ class BacklogTest {
 
     private void report(long id, String key, String sensor, int celsius) {
         String channel = FusionService.fullName("cold-chain", Long.toString(id));
-        group.client(key).call(new FusionRequests.SubmitValues(channel, List.of(SensorValue.of(sensor, BigDecimal.valueOf(celsius)))));
+        group.client(key)
+                .call(new FusionRequests.SubmitValues(
+                        channel, List.of(SensorValue.of(sensor, BigDecimal.valueOf(celsius)))));
     }
 
     @Test
@@ -113,7 +125,8 @@ class BacklogTest {
 
         assertEquals(IN_TRANSIT, shipper.call(new Track(late)).stage(), "the deadline's timer still waits");
         assertTrue(carrier.submit(new Deliver(late)).join().is(Refusal.WRONG_STAGE), "a late delivery");
-        assertTrue(shipper.submit(new Claim(punctual, "It has thawed.")).join().is(Refusal.WRONG_STAGE), "a late claim");
+        assertTrue(
+                shipper.submit(new Claim(punctual, "It has thawed.")).join().is(Refusal.WRONG_STAGE), "a late claim");
         group.advance(Duration.ofSeconds(1));
         group.advance(Duration.ofSeconds(1));
         assertEquals(REFUNDED, shipper.call(new Track(late)).stage());
@@ -161,7 +174,8 @@ class BacklogTest {
         reportHeat(id);
         group.advance(Duration.ofDays(30));
         assertEquals(DELIVERED, shipper.call(new Track(id)).stage());
-        assertEquals(Optional.of(BigDecimal.TEN), shipper.call(new Track(id)).log().peakCelsius());
+        assertEquals(
+                Optional.of(BigDecimal.TEN), shipper.call(new Track(id)).log().peakCelsius());
 
         shipper.call(new CourtCommands.Concede(carrier.call(new Claim(id, "Here is the signed receipt."))));
         group.advance(Duration.ofMinutes(1));
@@ -182,8 +196,10 @@ class BacklogTest {
     /** Reports from the first two probes. */
     private void reportAt(Instant time, long id, double... celsius) {
         for (int probe = 0; probe < 2; probe++) {
-            SensorValue value = SensorValue.of("sensor-" + (probe + 1), BigDecimal.valueOf(celsius[probe])).at(time);
-            group.client(probe == 0 ? "x" : "y").call(new FusionRequests.SubmitValues("cold-chain/" + id, List.of(value)));
+            SensorValue value = SensorValue.of("sensor-" + (probe + 1), BigDecimal.valueOf(celsius[probe]))
+                    .at(time);
+            group.client(probe == 0 ? "x" : "y")
+                    .call(new FusionRequests.SubmitValues("cold-chain/" + id, List.of(value)));
         }
     }
 
@@ -226,7 +242,8 @@ class BacklogTest {
         carrier.call(new Deliver(id));
         reportHeat(id);
         group.advance(ColdChain.CLAIM_WINDOW);
-        Matter matter = carrier.call(new CourtCommands.LookUpCase(carrier.call(new Claim(id, "All is fine.")))).matter();
+        Matter matter = carrier.call(new CourtCommands.LookUpCase(carrier.call(new Claim(id, "All is fine."))))
+                .matter();
         assertEquals("Does shipment 1 lack proof that it was late, lost or spoiled in transit?", matter.subject());
         assertEquals("1 minutes, peak 10, faulty []" + ColdChain.INCOMPLETE + "\nAll is fine.", matter.evidenceText());
     }
@@ -238,13 +255,16 @@ class BacklogTest {
         ids.forEach(this::reportHeat);
         group.advance(Duration.ofMinutes(1));
         ids.forEach(id -> shipper.call(new Confirm(id)));
-        assertEquals("0 minutes, peak unknown, faulty []" + ColdChain.INCOMPLETE + "\nThawed.", evidenceOfClaim(ids.get(0)));
+        assertEquals(
+                "0 minutes, peak unknown, faulty []" + ColdChain.INCOMPLETE + "\nThawed.", evidenceOfClaim(ids.get(0)));
         group.advance(Duration.ofMinutes(16));
         assertEquals("1 minutes, peak 10, faulty []\nThawed.", evidenceOfClaim(ids.get(1)));
     }
 
     private String evidenceOfClaim(long id) {
-        return shipper.call(new CourtCommands.LookUpCase(shipper.call(new Claim(id, "Thawed.")))).matter().evidenceText();
+        return shipper.call(new CourtCommands.LookUpCase(shipper.call(new Claim(id, "Thawed."))))
+                .matter()
+                .evidenceText();
     }
 
     @Test
@@ -264,7 +284,9 @@ class BacklogTest {
         List.of(new Deliver(confirmed), new Deliver(disputed)).forEach(carrier::call);
         shipper.call(new Confirm(confirmed));
         long number = shipper.call(new Claim(disputed, "It has thawed."));
-        List.of(confirmed, disputed).forEach(id -> shipper.call(new CloseEscrow(shipper.call(new Track(id)).escrow())));
+        List.of(confirmed, disputed)
+                .forEach(id ->
+                        shipper.call(new CloseEscrow(shipper.call(new Track(id)).escrow())));
         shipper.call(new CourtCommands.Concede(number));
 
         assertEquals(REFUNDED, stageAfter(Duration.ofHours(1), disputed));
@@ -282,6 +304,10 @@ class BacklogTest {
         group.advance(Duration.ofMinutes(17));
 
         assertEquals(SPLIT, shipper.call(new Track(id)).stage());
-        assertEquals(1_070, carrier.call(new LedgerQueries.BalancesOf(List.of(carrier.id()))).get(0).value());
+        assertEquals(
+                1_070,
+                carrier.call(new LedgerQueries.BalancesOf(List.of(carrier.id())))
+                        .get(0)
+                        .value());
     }
 }

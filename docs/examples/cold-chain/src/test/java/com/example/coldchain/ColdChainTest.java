@@ -36,16 +36,33 @@ class ColdChainTest {
     @SimTest
     void everyShipmentPaysTheRightLitigant(Sim sim) {
         sim.service(ColdChain::new)
-                .with(Ledger.mount(LedgerConfiguration.defaults(ServiceSim.operator().id(), 5 * FUNDS)))
+                .with(Ledger.mount(
+                        LedgerConfiguration.defaults(ServiceSim.operator().id(), 5 * FUNDS)))
                 .with(SimulatedSensors.between(-2, 6).withFaulty(1))
                 .with(SimulatedArbiters.of(7).withFaulty(2).withRules(rules -> rules.withFeePerSeat(0)))
                 .setUpEachClient(client -> new LedgerCommands.MintAmount(FUNDS, client))
                 .always(ColdChainTest::moneyFollowsTheEvidence)
                 .after(Book.class, ColdChainTest::acceptsExactlyTheValidTerms)
-                .after(PickUp.class, call -> moves(call, call.request().shipment(), IN_TRANSIT, Set.of(), Set.of(BOOKED)))
-                .after(Deliver.class, call -> moves(call, call.request().shipment(), DELIVERED, Set.of(), Set.of(IN_TRANSIT)))
-                .after(Confirm.class, call -> moves(call, call.request().shipment(), CONFIRMED, Set.of(DELIVERED), Set.of()))
-                .after(Claim.class, call -> moves(call, call.request().shipment(), DISPUTED, Set.of(DELIVERED, CONFIRMED), Set.of(DELIVERED)))
+                .after(
+                        PickUp.class,
+                        observed ->
+                                moves(observed, observed.request().shipment(), IN_TRANSIT, Set.of(), Set.of(BOOKED)))
+                .after(
+                        Deliver.class,
+                        observed ->
+                                moves(observed, observed.request().shipment(), DELIVERED, Set.of(), Set.of(IN_TRANSIT)))
+                .after(
+                        Confirm.class,
+                        observed ->
+                                moves(observed, observed.request().shipment(), CONFIRMED, Set.of(DELIVERED), Set.of()))
+                .after(
+                        Claim.class,
+                        observed -> moves(
+                                observed,
+                                observed.request().shipment(),
+                                DISPUTED,
+                                Set.of(DELIVERED, CONFIRMED),
+                                Set.of(DELIVERED)))
                 .after(PickUp.class, ColdChainTest::measuresWithTheAgreedProbes)
                 .after(Claim.class, ColdChainTest::accusesTheOtherSide)
                 .idleAtEnd(Duration.ofDays(60))
@@ -58,72 +75,120 @@ class ColdChainTest {
         sim.example(5, ColdChainTest::roundsAroundTheSettlement);
     }
 
-    /** A rule about a stage that no run reaches is not tested. A replay or an early failure has too few runs to tell. */
+    /**
+     * A rule about a stage that no run reaches is not tested. A replay or an early failure has too few runs to tell.
+     */
     @AfterEach
     void everyStageWasReached() {
         assertTrue(runs < 200 || reached.equals(EnumSet.allOf(Stage.class)), "reached only " + reached);
     }
 
-    private static void acceptsExactlyTheValidTerms(Call<Book, Long> call) {
-        Book terms = call.request();
-        ClientId shipper = call.caller().client();
+    private static void acceptsExactlyTheValidTerms(Call<Book, Long> observed) {
+        Book terms = observed.request();
+        ClientId shipper = observed.caller().client();
         int probes = Set.copyOf(terms.probes()).size();
-        boolean isValid = terms.days() >= 1 && terms.days() <= 30 && terms.price() > 0 && !terms.carrier().equals(shipper)
-                && probes == terms.probes().size() && probes >= 3 && probes <= 9;
-        assertEquals(!isValid, call.answer().is(INVALID_TERMS));
-        if (call.answer().isDone()) {
-            Shipment booked = call.after().ask(new Track(call.answer().orThrow()));
+        boolean isValid = terms.days() >= 1
+                && terms.days() <= 30
+                && terms.price() > 0
+                && !terms.carrier().equals(shipper)
+                && probes == terms.probes().size()
+                && probes >= 3
+                && probes <= 9;
+        assertEquals(!isValid, observed.answer().is(INVALID_TERMS));
+        if (observed.answer().isDone()) {
+            Shipment booked = observed.after().ask(new Track(observed.answer().orThrow()));
             assertEquals(List.of(shipper, terms, BOOKED), List.of(booked.shipper(), booked.terms(), booked.stage()));
         } else if (isValid) {
-            assertTrue(terms.price() > call.after().ask(new LedgerQueries.BalancesOf(List.of(shipper))).get(0).value());
+            assertTrue(terms.price()
+                    > observed.after()
+                            .ask(new LedgerQueries.BalancesOf(List.of(shipper)))
+                            .get(0)
+                            .value());
         }
     }
 
     /** A command leads to the next stage if, and only if, its sender may send it in the stage before. */
-    private static void moves(Call<?, ?> call, long id, Stage next, Set<Stage> byShipper, Set<Stage> byCarrier) {
-        List<StageChanged> changes = call.after().events(StageChanged.class).stream().filter(change -> change.shipment() == id).toList();
-        assertEquals(changes.isEmpty(), call.answer().is(UNKNOWN_SHIPMENT));
-        if (changes.isEmpty() || call.answer().is(CourtStatus.AGREED_TIME_UNKNOWN)) {
+    private static void moves(Call<?, ?> observed, long id, Stage next, Set<Stage> byShipper, Set<Stage> byCarrier) {
+        List<StageChanged> changes = observed.after().events(StageChanged.class).stream()
+                .filter(change -> change.shipment() == id)
+                .toList();
+        assertEquals(changes.isEmpty(), observed.answer().is(UNKNOWN_SHIPMENT));
+        if (changes.isEmpty() || observed.answer().is(CourtStatus.AGREED_TIME_UNKNOWN)) {
             return;
         }
-        Shipment shipment = call.after().ask(new Track(id));
-        ClientId sender = call.caller().client();
-        Set<Stage> allowed = sender.equals(shipment.shipper()) ? byShipper : sender.equals(shipment.terms().carrier()) ? byCarrier : Set.of();
-        Stage before = changes.get(changes.size() - (call.answer().isDone() ? 2 : 1)).stage();
-        boolean isLate = before == CONFIRMED && call.after().runningTimeSince(shipment.since().get(CONFIRMED)).toDays() >= 2;
-        boolean isEarly = before == DELIVERED && !sender.equals(shipment.shipper()) && call.after().runningTimeSince(shipment.since().get(DELIVERED)).toDays() < 2;
-        assertEquals(allowed.contains(before) && !isLate && !isEarly, call.answer().isDone(), "in the stage " + before);
-        if (call.answer().isDone()) {
-            assertEquals(new StageChanged(id, next, call.after().now()), changes.get(changes.size() - 1));
-            assertTrue(next == DISPUTED || shipment.equals(call.answer().orThrow()), "the answer is the new state");
+        Shipment shipment = observed.after().ask(new Track(id));
+        ClientId sender = observed.caller().client();
+        Set<Stage> allowed = sender.equals(shipment.shipper())
+                ? byShipper
+                : sender.equals(shipment.terms().carrier()) ? byCarrier : Set.of();
+        Stage before = changes.get(changes.size() - (observed.answer().isDone() ? 2 : 1))
+                .stage();
+        boolean isLate = before == CONFIRMED
+                && observed.after()
+                                .runningTimeSince(shipment.since().get(CONFIRMED))
+                                .toDays()
+                        >= 2;
+        boolean isEarly = before == DELIVERED
+                && !sender.equals(shipment.shipper())
+                && observed.after()
+                                .runningTimeSince(shipment.since().get(DELIVERED))
+                                .toDays()
+                        < 2;
+        assertEquals(
+                allowed.contains(before) && !isLate && !isEarly,
+                observed.answer().isDone(),
+                "in the stage " + before);
+        if (observed.answer().isDone()) {
+            assertEquals(new StageChanged(id, next, observed.after().now()), changes.get(changes.size() - 1));
+            assertTrue(next == DISPUTED || shipment.equals(observed.answer().orThrow()), "the answer is the new state");
         } else {
-            assertTrue(call.answer().is(allowed.isEmpty() ? NOT_YOUR_SHIPMENT : WRONG_STAGE) || (next == DISPUTED && before == CONFIRMED));
+            assertTrue(observed.answer().is(allowed.isEmpty() ? NOT_YOUR_SHIPMENT : WRONG_STAGE)
+                    || (next == DISPUTED && before == CONFIRMED));
         }
     }
 
-    private static void measuresWithTheAgreedProbes(Call<PickUp, Shipment> call) {
-        call.answer().value().ifPresent(shipment -> assertEquals(
-                ChannelRules.periodic(new Unit("Cel", 2), MINUTE, new BigDecimal("0.5"), 1, Sensor.numbered(shipment.terms().probes())).with(new CloseRule(MINUTE, GRACE)),
-                call.after().ask(new FusionRequests.GetChannel(channel(call.request().shipment()))).rules()));
+    private static void measuresWithTheAgreedProbes(Call<PickUp, Shipment> observed) {
+        observed.answer()
+                .value()
+                .ifPresent(shipment -> assertEquals(
+                        ChannelRules.periodic(
+                                        new Unit("Cel", 2),
+                                        MINUTE,
+                                        new BigDecimal("0.5"),
+                                        1,
+                                        Sensor.numbered(shipment.terms().probes()))
+                                .with(new CloseRule(MINUTE, GRACE)),
+                        observed.after()
+                                .ask(new FusionRequests.GetChannel(
+                                        channel(observed.request().shipment())))
+                                .rules()));
     }
 
-    private static void accusesTheOtherSide(Call<Claim, Long> call) {
-        call.answer().value().ifPresent(number -> {
-            Shipment shipment = call.after().ask(new Track(call.request().shipment()));
-            Matter matter = call.after().ask(new CourtCommands.LookUpCase(number)).matter();
-            boolean isByShipper = call.caller().client().equals(shipment.shipper());
+    private static void accusesTheOtherSide(Call<Claim, Long> observed) {
+        observed.answer().value().ifPresent(number -> {
+            Shipment shipment =
+                    observed.after().ask(new Track(observed.request().shipment()));
+            Matter matter =
+                    observed.after().ask(new CourtCommands.LookUpCase(number)).matter();
+            boolean isByShipper = observed.caller().client().equals(shipment.shipper());
             assertEquals(isByShipper ? shipment.terms().carrier() : shipment.shipper(), matter.accused());
             assertEquals(!isByShipper, matter.subject().contains("lack proof"), matter.subject());
             Log log = shipment.log();
             String peak = log.peakCelsius().map(BigDecimal::toPlainString).orElse("unknown");
-            assertEquals(log.minutes() + " minutes, peak " + peak + ", faulty " + log.faultyProbes() + "\n" + call.request().complaint(), matter.evidenceText().replace(ColdChain.INCOMPLETE, ""));
+            assertEquals(
+                    log.minutes() + " minutes, peak " + peak + ", faulty " + log.faultyProbes() + "\n"
+                            + observed.request().complaint(),
+                    matter.evidenceText().replace(ColdChain.INCOMPLETE, ""));
         });
     }
 
     /** An unconfirmed delivery has no deadline, but either side can take it to the court. */
     private void noMoneyIsLocked(ColdChain chain, ServiceView group) {
-        chain.shipments().forEach(entry -> assertTrue(
-                SETTLED.contains(entry.getValue().stage()) || entry.getValue().stage() == DELIVERED, () -> "never settled: " + entry));
+        chain.shipments()
+                .forEach(entry -> assertTrue(
+                        SETTLED.contains(entry.getValue().stage())
+                                || entry.getValue().stage() == DELIVERED,
+                        () -> "never settled: " + entry));
         group.events(StageChanged.class).forEach(change -> reached.add(change.stage()));
         runs++;
     }
@@ -133,20 +198,24 @@ class ColdChainTest {
         var changes = group.events(StageChanged.class).stream().collect(groupingBy(StageChanged::shipment));
         var rounds = group.events(ClosedRound.class).stream().collect(groupingBy(ClosedRound::channel));
         var alarms = group.events(AlarmRaised.class).stream().collect(groupingBy(AlarmRaised::channel));
-        var verdicts = group.events(Verdict.class).stream().filter(verdict -> verdict.outcome().isPresent())
-                .collect(groupingBy(verdict -> Long.valueOf(matter(verdict).subject().split(" ")[2])));
+        var verdicts = group.events(Verdict.class).stream()
+                .filter(verdict -> verdict.outcome().isPresent())
+                .collect(groupingBy(
+                        verdict -> Long.valueOf(matter(verdict).subject().split(" ")[2])));
         Map<ClientId, Long> gains = new HashMap<>();
         Set<String> channels = new TreeSet<>();
         chain.shipments().forEach(entry -> {
             Shipment shipment = entry.getValue();
             String channel = channel(entry.getKey());
             Map<Stage, Instant> times = new EnumMap<>(Stage.class);
-            changes.remove(entry.getKey()).forEach(change -> assertNull(times.put(change.stage(), change.at()), "a stage never returns"));
+            changes.remove(entry.getKey())
+                    .forEach(change -> assertNull(times.put(change.stage(), change.at()), "a stage never returns"));
             assertEquals(times, shipment.since());
             assertEquals(Collections.max(times.keySet()), shipment.stage());
 
             Trip trip = new Trip(shipment, times, group);
-            boolean wasTooWarm = trip.checkLog(rounds.getOrDefault(channel, List.of()), alarms.getOrDefault(channel, List.of()));
+            boolean wasTooWarm =
+                    trip.checkLog(rounds.getOrDefault(channel, List.of()), alarms.getOrDefault(channel, List.of()));
             long price = shipment.terms().price();
             long part = wasTooWarm ? 0 : trip.checkSettlement(verdicts.getOrDefault(entry.getKey(), List.of()));
             if (wasTooWarm || trip.isSettled()) {
@@ -159,23 +228,38 @@ class ColdChainTest {
         });
         assertEquals(Map.of(), changes, "no shipment is forgotten");
         assertEquals(
-                group.clients().stream().map(client -> FUNDS + gains.getOrDefault(client, 0L)).toList(),
-                group.ask(new LedgerQueries.BalancesOf(group.clients())).stream().map(LedgerQueries.Balance::value).toList());
-        assertEquals(List.copyOf(channels), group.ask(new FusionRequests.ListChannels(Optional.empty())), "from pickup to settlement");
+                group.clients().stream()
+                        .map(client -> FUNDS + gains.getOrDefault(client, 0L))
+                        .toList(),
+                group.ask(new LedgerQueries.BalancesOf(group.clients())).stream()
+                        .map(LedgerQueries.Balance::value)
+                        .toList());
+        assertEquals(
+                List.copyOf(channels),
+                group.ask(new FusionRequests.ListChannels(Optional.empty())),
+                "from pickup to settlement");
     }
 
     /** One shipment, with the time at which each of its stages began. */
     private record Trip(Shipment shipment, Map<Stage, Instant> times, ServiceView group) {
-        boolean isSettled() { return SETTLED.contains(shipment.stage()); }
+        boolean isSettled() {
+            return SETTLED.contains(shipment.stage());
+        }
 
         /** The running time from a moment to the settlement, or to the present. */
         Duration openSince(Instant start) {
-            return group.runningTimeSince(start).minus(isSettled() ? group.runningTimeSince(times.get(shipment.stage())) : Duration.ZERO);
+            return group.runningTimeSince(start)
+                    .minus(isSettled() ? group.runningTimeSince(times.get(shipment.stage())) : Duration.ZERO);
         }
 
-        boolean endsBefore(ClosedRound round, Stage stage) { return !round.time().plus(MINUTE).isAfter(times.getOrDefault(stage, Instant.MAX)); }
+        boolean endsBefore(ClosedRound round, Stage stage) {
+            return !round.time().plus(MINUTE).isAfter(times.getOrDefault(stage, Instant.MAX));
+        }
 
-        /** The log has all minutes from the pickup to the confirmation, but the newest may be on its way. Returns whether heat has ended the trip. */
+        /**
+         * The log has all minutes from the pickup to the confirmation, but the newest may be on its way. Returns
+         * whether heat has ended the trip.
+         */
         boolean checkLog(List<ClosedRound> rounds, List<AlarmRaised> alarms) {
             Log log = new Log(0, Optional.empty(), Set.of());
             boolean wasTooWarm = false;
@@ -183,20 +267,34 @@ class ColdChainTest {
                 if (round.time().isBefore(times.get(IN_TRANSIT))) {
                     continue;
                 }
-                boolean isOwed = (endsBefore(round, CONFIRMED) && openSince(round.time()).minus(GRACE).toMinutes() >= 2)
+                boolean isOwed = (endsBefore(round, CONFIRMED)
+                                && openSince(round.time()).minus(GRACE).toMinutes() >= 2)
                         || (endsBefore(round, DELIVERED) && isSettled() && shipment.stage() != REFUNDED);
-                if (wasTooWarm || round.time().isAfter(times.getOrDefault(CONFIRMED, Instant.MAX)) || (!isOwed && log.equals(shipment.log()))) {
+                if (wasTooWarm
+                        || round.time().isAfter(times.getOrDefault(CONFIRMED, Instant.MAX))
+                        || (!isOwed && log.equals(shipment.log()))) {
                     break;
                 }
                 if (round.value().isPresent()) {
                     FusedValue value = round.value().get();
-                    log = new Log(log.minutes() + 1, Optional.of(log.peakCelsius().orElse(value.estimate()).max(value.estimate())), log.faultyProbes());
-                    BigDecimal proven = round.watch().silent().isEmpty() ? value.lower() : value.upper().subtract(BigDecimal.ONE);
-                    wasTooWarm = endsBefore(round, DELIVERED) && proven.compareTo(BigDecimal.valueOf(shipment.terms().limitCelsius())) > 0;
+                    log = new Log(
+                            log.minutes() + 1,
+                            Optional.of(
+                                    log.peakCelsius().orElse(value.estimate()).max(value.estimate())),
+                            log.faultyProbes());
+                    BigDecimal proven = round.watch().silent().isEmpty()
+                            ? value.lower()
+                            : value.upper().subtract(BigDecimal.ONE);
+                    wasTooWarm = endsBefore(round, DELIVERED)
+                            && proven.compareTo(
+                                            BigDecimal.valueOf(shipment.terms().limitCelsius()))
+                                    > 0;
                 }
                 if (!wasTooWarm) { // An alarm follows its round, and the log of a settled shipment is final.
                     Set<String> faulty = new TreeSet<>(log.faultyProbes());
-                    alarms.stream().filter(alarm -> alarm.round() == round.round()).forEach(alarm -> faulty.addAll(alarm.sensors()));
+                    alarms.stream()
+                            .filter(alarm -> alarm.round() == round.round())
+                            .forEach(alarm -> faulty.addAll(alarm.sensors()));
                     log = new Log(log.minutes(), log.peakCelsius(), faulty);
                 }
             }
@@ -204,7 +302,10 @@ class ColdChainTest {
             return wasTooWarm;
         }
 
-        /** A verdict decides a claim, an unused claim window pays, and a late delivery refunds. Returns the carrier's part. */
+        /**
+         * A verdict decides a claim, an unused claim window pays, and a late delivery refunds. Returns the carrier's
+         * part.
+         */
         long checkSettlement(List<Verdict> verdicts) {
             long price = shipment.terms().price();
             if (!verdicts.isEmpty()) {
@@ -212,7 +313,9 @@ class ColdChainTest {
                 BigDecimal share = BigDecimal.valueOf(((Verdict.Decision) verdict.ground()).claimantPercent(), 2);
                 long awarded = share.multiply(BigDecimal.valueOf(price)).longValue();
                 long part = matter(verdict).claimant().equals(shipment.shipper()) ? price - awarded : awarded;
-                assertTrue(openSince(verdict.at()).isZero() || (part > 0 && mayAwaitRounds(verdict.at())), "a verdict settles at once");
+                assertTrue(
+                        openSince(verdict.at()).isZero() || (part > 0 && mayAwaitRounds(verdict.at())),
+                        "a verdict settles at once");
                 return part;
             } else if (!times.containsKey(DELIVERED)) {
                 checkPeriod(BOOKED, Duration.ofDays(shipment.terms().days()), false);
@@ -229,23 +332,32 @@ class ColdChainTest {
             int used = openSince(times.get(start)).compareTo(period);
             assertTrue(!isSettled() || used >= 0, "settled before its period of running time was over");
             assertTrue(mayEndLate || (isSettled() ? used == 0 : used < 0), "not settled at the end of its period");
-            assertEquals(period, shipment.deadline().minus(group.runningTimeSince(Instant.EPOCH)).plus(group.runningTimeSince(times.get(start))));
+            assertEquals(
+                    period,
+                    shipment.deadline()
+                            .minus(group.runningTimeSince(Instant.EPOCH))
+                            .plus(group.runningTimeSince(times.get(start))));
         }
 
         /** A payment waits for the trip's last round, whose grace an outage extends. */
         boolean mayAwaitRounds(Instant time) {
             Instant pickUp = times.get(IN_TRANSIT);
-            return time.isBefore(times.get(DELIVERED).plus(GRACE).plus(MINUTE)) || !pickUp.plus(group.runningTimeSince(pickUp)).equals(group.now());
+            return time.isBefore(times.get(DELIVERED).plus(GRACE).plus(MINUTE))
+                    || !pickUp.plus(group.runningTimeSince(pickUp)).equals(group.now());
         }
     }
 
     /** Random values seldom hit these limits. The checks above judge the answers. */
     private static void termsAtTheirLimits(ServiceHarness harness) {
         Client shipper = fund(harness, "client 0"), carrier = fund(harness, "client 1");
-        List<ClientId> probes = IntStream.range(0, 10).mapToObj(number -> ServiceHarness.identity("sensor " + number).id()).toList();
-        List.of(0, 1, 30, 31).forEach(days -> shipper.submit(new Book(carrier.id(), 1_001, -20, days, probes.subList(0, 3))));
+        List<ClientId> probes = IntStream.range(0, 10)
+                .mapToObj(number -> ServiceHarness.identity("sensor " + number).id())
+                .toList();
+        List.of(0, 1, 30, 31)
+                .forEach(days -> shipper.submit(new Book(carrier.id(), 1_001, -20, days, probes.subList(0, 3))));
         List.of(2, 9, 10).forEach(count -> shipper.submit(new Book(carrier.id(), 1, 8, 1, probes.subList(0, count))));
-        shipper.submit(new Book(carrier.id(), 1, 8, 1, List.of(probes.get(0), probes.get(1), probes.get(2), probes.get(0))));
+        shipper.submit(
+                new Book(carrier.id(), 1, 8, 1, List.of(probes.get(0), probes.get(1), probes.get(2), probes.get(0))));
         List.of(1, 2, 3).forEach(id -> carrier.submit(new PickUp(id)));
     }
 
@@ -263,7 +375,10 @@ class ColdChainTest {
         assertEquals(3, shipper.call(new Track(id)).log().minutes());
     }
 
-    /** One probe is silent in a hot minute, so the service hears of it only after the carrier has delivered, and perhaps won a claim. */
+    /**
+     * One probe is silent in a hot minute, so the service hears of it only after the carrier has delivered, and perhaps
+     * won a claim.
+     */
     private static void heatAroundTheDelivery(ServiceHarness harness) {
         Client shipper = fund(harness, "client 0"), carrier = fund(harness, "client 1");
         List<ClientId> probes = probes(harness);
@@ -282,8 +397,11 @@ class ColdChainTest {
                 }
                 harness.advance(GRACE.plus(MINUTE));
                 Shipment shipment = shipper.call(new Track(id));
-                assertEquals(second >= 60, shipment.stage() == REFUNDED, "only a whole minute before the delivery refunds");
-                assertEquals(second >= 60 || stage == DELIVERED ? 1 : 0, shipment.log().minutes());
+                assertEquals(
+                        second >= 60, shipment.stage() == REFUNDED, "only a whole minute before the delivery refunds");
+                assertEquals(
+                        second >= 60 || stage == DELIVERED ? 1 : 0,
+                        shipment.log().minutes());
             }
         }
     }
@@ -309,7 +427,8 @@ class ColdChainTest {
     private static void lastMomentsAfterOutages(ServiceHarness harness) {
         Client shipper = fund(harness, "client 0"), carrier = fund(harness, "client 1");
         for (Client claimant : List.of(shipper, carrier)) {
-            long id = shipper.call(new Book(carrier.id(), claimant == shipper ? FUNDS - 1 : 199, 8, 3, SimulatedSensors.keys()));
+            long id = shipper.call(
+                    new Book(carrier.id(), claimant == shipper ? FUNDS - 1 : 199, 8, 3, SimulatedSensors.keys()));
             harness.advanceTo(harness.agreedTime().plus(Duration.ofDays(4)));
             harness.advance(Duration.ofDays(3).minusSeconds(1));
             carrier.call(new PickUp(id));
@@ -338,7 +457,10 @@ class ColdChainTest {
         shipper.submit(new Claim(id, "too late, although the payment still waits for rounds"));
     }
 
-    /** An award waits for the trip's last round, but no longer. A round that arrives after the settlement changes nothing. */
+    /**
+     * An award waits for the trip's last round, but no longer. A round that arrives after the settlement changes
+     * nothing.
+     */
     private static void roundsAroundTheSettlement(ServiceHarness harness) {
         Client shipper = fund(harness, "client 0"), carrier = fund(harness, "client 1");
         List<ClientId> probes = probes(harness);
@@ -350,7 +472,9 @@ class ColdChainTest {
             harness.advance(Duration.ofSeconds(90));
             carrier.call(new Deliver(id));
             harness.advance(end == PAID ? GRACE : Duration.ZERO); // After an empty minute, even a complete round waits.
-            harness.client("operator").call(new CourtCommands.DecideCase(shipper.call(new Claim(id, "thawed")), end == PAID ? 0 : 30, "ok"));
+            harness.client("operator")
+                    .call(new CourtCommands.DecideCase(
+                            shipper.call(new Claim(id, "thawed")), end == PAID ? 0 : 30, "ok"));
             report(harness, id, 20, 20, 20);
             harness.advance(GRACE.plusMinutes(2));
             assertEquals(end, shipper.call(new Track(id)).stage());
@@ -359,27 +483,36 @@ class ColdChainTest {
     }
 
     private static void startMinute(ServiceHarness harness) {
-        harness.advance(Duration.between(harness.agreedTime(), Instant.ofEpochSecond(harness.agreedTime().getEpochSecond() / 60 * 60 + 60)));
+        harness.advance(Duration.between(
+                harness.agreedTime(), Instant.ofEpochSecond(harness.agreedTime().getEpochSecond() / 60 * 60 + 60)));
     }
 
     /** The clients from 2 on are the probes. */
     private static List<ClientId> probes(ServiceHarness harness) {
-        return IntStream.range(2, 5).mapToObj(number -> fund(harness, "client " + number).id()).toList();
+        return IntStream.range(2, 5)
+                .mapToObj(number -> fund(harness, "client " + number).id())
+                .toList();
     }
 
     private static void report(ServiceHarness harness, long id, double... celsius) {
         for (int probe = 0; probe < celsius.length; probe++) {
-            SensorValue value = SensorValue.of("sensor-" + (probe + 1), BigDecimal.valueOf(celsius[probe])).at(harness.agreedTime());
+            SensorValue value = SensorValue.of("sensor-" + (probe + 1), BigDecimal.valueOf(celsius[probe]))
+                    .at(harness.agreedTime());
             harness.client("client " + (probe + 2)).call(new FusionRequests.SubmitValues(channel(id), List.of(value)));
         }
     }
 
     private static Client fund(ServiceHarness harness, String name) {
-        harness.client("operator").call(new LedgerCommands.MintAmount(FUNDS, harness.client(name).id()));
+        harness.client("operator")
+                .call(new LedgerCommands.MintAmount(FUNDS, harness.client(name).id()));
         return harness.client(name);
     }
 
-    private static String channel(long id) { return FusionService.fullName("cold-chain", Long.toString(id)); }
+    private static String channel(long id) {
+        return FusionService.fullName("cold-chain", Long.toString(id));
+    }
 
-    private static Matter matter(Verdict verdict) { return ((Verdict.Decision) verdict.ground()).matter(); }
+    private static Matter matter(Verdict verdict) {
+        return ((Verdict.Decision) verdict.ground()).matter();
+    }
 }

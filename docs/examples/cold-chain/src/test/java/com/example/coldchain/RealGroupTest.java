@@ -28,7 +28,8 @@ class RealGroupTest {
     void anUpheldClaimRefundsTheShipper() throws Exception {
         Identity bank = Identities.generate(), shipperKey = Identities.generate(), carrierKey = Identities.generate();
         List<Identity> arbiters = keys(7);
-        try (ReplicaGroup group = Replicas.embedded(4,
+        try (ReplicaGroup group = Replicas.embedded(
+                4,
                 Ledger.mount(LedgerConfiguration.defaults(bank.id(), 1_000_000)),
                 FusionService.MOUNT,
                 Court.mount(CourtRules.defaults(bank.id(), ids(arbiters))),

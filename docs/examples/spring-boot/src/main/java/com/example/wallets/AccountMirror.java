@@ -23,8 +23,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
- * Copies each statement line and balance of our party's accounts into SQL, within the projection's transaction. The lines of an
- * account have consecutive numbers, so the mirror notices a missing one. It then reads the account's statement, or else stops.
+ * Copies each statement line and balance of our party's accounts into SQL, within the projection's transaction. The
+ * lines of an account have consecutive numbers, so the mirror notices a missing one. It then reads the account's
+ * statement, or else stops.
  */
 @Component
 class AccountMirror {
@@ -55,7 +56,11 @@ class AccountMirror {
         Account account = new Account(event.account(), event.payment().asset());
         Head head = headOf(account).orElseGet(() -> open(account, 0, 0));
         if (event.line() > head.line() + 1) {
-            LOG.warn("The mirror lacks lines {} to {} of {}, and reads its statement", head.line() + 1, event.line() - 1, account);
+            LOG.warn(
+                    "The mirror lacks lines {} to {} of {}, and reads its statement",
+                    head.line() + 1,
+                    event.line() - 1,
+                    account);
             head = catchUp(account, head);
         }
         append(account, head, new StatementLine(event.line(), event.payment(), event.balance()));
@@ -88,9 +93,14 @@ class AccountMirror {
     private void load(Account account) {
         catchUp(account, headOf(account).orElseGet(() -> {
             Statement oldest = statement(account, 0);
-            long expired = oldest.lines().isEmpty() ? oldest.lineCount() : oldest.lines().get(0).line() - 1;
+            long expired = oldest.lines().isEmpty()
+                    ? oldest.lineCount()
+                    : oldest.lines().get(0).line() - 1;
             if (expired > 0) {
-                LOG.warn("The mirror of {} begins after line {}, because the ledger no longer retains the earlier ones", account, expired);
+                LOG.warn(
+                        "The mirror of {} begins after line {}, because the ledger no longer retains the earlier ones",
+                        account,
+                        expired);
             }
             return open(account, expired, oldest.balance());
         }));
@@ -123,14 +133,27 @@ class AccountMirror {
         } else if (line.line() > head.line() + 1) {
             throw missing(account, head, line.line() - 1);
         }
-        sql.sql("insert into statement_lines (account, asset, line, payment, paid_at, kind, payer, payee, cents, reference, balance)"
-                        + " values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
-                .params(account.holder().toHex(), account.asset(), line.line(), payment.number(), payment.time().atOffset(ZoneOffset.UTC))
-                .params(payment.kind().name(), payment.from().toHex(), payment.to().toHex())
+        sql.sql("insert into statement_lines (account, asset, line, payment, paid_at, kind, payer, payee,"
+                        + " cents, reference, balance)" + " values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
+                .params(
+                        account.holder().toHex(),
+                        account.asset(),
+                        line.line(),
+                        payment.number(),
+                        payment.time().atOffset(ZoneOffset.UTC))
+                .params(
+                        payment.kind().name(),
+                        payment.from().toHex(),
+                        payment.to().toHex())
                 .params(payment.effectOn(account.holder()), payment.reference().orElse(""), line.balance())
                 .update();
         sql.sql("update accounts set line = ?, payment = ?, balance = ? where account = ? and asset = ?")
-                .params(line.line(), payment.number(), line.balance(), account.holder().toHex(), account.asset())
+                .params(
+                        line.line(),
+                        payment.number(),
+                        line.balance(),
+                        account.holder().toHex(),
+                        account.asset())
                 .update();
         return new Head(line.line(), payment.number());
     }
@@ -138,7 +161,12 @@ class AccountMirror {
     private void requireUnchanged(Account account, StatementLine line) {
         long others = sql.sql("select count(*) from statement_lines where account = ? and asset = ? and line = ?"
                         + " and (payment <> ? or balance <> ?)")
-                .params(account.holder().toHex(), account.asset(), line.line(), line.payment().number(), line.balance())
+                .params(
+                        account.holder().toHex(),
+                        account.asset(),
+                        line.line(),
+                        line.payment().number(),
+                        line.balance())
                 .query(Long.class)
                 .single();
         if (others > 0) {
@@ -148,8 +176,9 @@ class AccountMirror {
     }
 
     private static IllegalStateException missing(Account account, Head head, long last) {
-        return new IllegalStateException("the mirror lacks lines " + (head.line() + 1) + " to " + last + " of " + account
-                + ", and the ledger no longer retains them: restore a newer backup of the database, or mirror into new tables");
+        return new IllegalStateException("the mirror lacks lines " + (head.line() + 1) + " to " + last + " of "
+                + account + ", and the ledger no longer retains them: restore a newer backup of the database,"
+                + " or mirror into new tables");
     }
 
     private Optional<Head> headOf(Account account) {

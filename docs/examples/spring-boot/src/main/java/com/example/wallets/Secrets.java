@@ -7,7 +7,9 @@ import org.kingcobra.bft.model.Identity;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.server.ResponseStatusException;
 
-/** A user has two secrets of 32 random bytes, and the application stores neither. A password would be too easy to guess. */
+/**
+ * A user has two secrets of 32 random bytes, and the application stores neither. A password would be too easy to guess.
+ */
 final class Secrets {
     private Secrets() {}
 

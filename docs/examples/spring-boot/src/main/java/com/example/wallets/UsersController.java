@@ -18,10 +18,15 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Sign-up and account recovery. The application's key is a registrar, which cannot mint or govern. Both calls are safe to repeat. */
+/**
+ * Sign-up and account recovery. The application's key is a registrar, which cannot mint or govern. Both calls are safe
+ * to repeat.
+ */
 @RestController
 class UsersController {
-    record Credentials(@NotNull @Pattern(regexp = "[a-z0-9-]{1,64}") String name, @NotNull String recoveryCode) {}
+    record Credentials(
+            @NotNull @Pattern(regexp = "[a-z0-9-]{1,64}") String name,
+            @NotNull String recoveryCode) {}
 
     record User(String name, ClientId id) {}
 
@@ -35,7 +40,8 @@ class UsersController {
     User signUp(@RequestHeader("Authorization") String token, @Valid @RequestBody Credentials user) {
         Identity key = Secrets.keyOf(token);
         Digest recoveryHash = Secrets.hashOf(user.recoveryCode());
-        String partyName = registrar.call(new PermitOf(registrar.id())).orElseThrow().party();
+        String partyName =
+                registrar.call(new PermitOf(registrar.id())).orElseThrow().party();
         PermitClient consent = PermitClient.signedBy(key, registrar.groupId(), partyName, KeyRecovery.BY_PARTY);
         // A recovery registrar would reinstate a revoked user by sending its consent again.
         ClientId id = registrar.call(new PermitOf(key.id())).isPresent() ? key.id() : registrar.call(consent);

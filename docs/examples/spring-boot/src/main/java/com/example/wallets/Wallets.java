@@ -18,8 +18,8 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.Money;
 
 /**
- * Named wallets, whose owners pay each other with the ledger's coins. A client keeps its id when its key is replaced, so
- * no code here deals with that. Every replica runs its own instance, so this class is no Spring bean.
+ * Named wallets, whose owners pay each other with the ledger's coins. A client keeps its id when its key is replaced,
+ * so no code here deals with that. Every replica runs its own instance, so this class is no Spring bean.
  */
 public final class Wallets {
     /** From the authority: names the client that opens wallets and earns the fees. */
@@ -34,7 +34,8 @@ public final class Wallets {
     public record CheckRecoveryCode(String name, Digest hash) implements Query<ClientId> {}
 
     /** The payer is the client that signs, so nobody can name another one. */
-    public record Pay(String payee, @Positive @Max(1_000_000) long cents) implements Command<Paid> {}
+    public record Pay(
+            String payee, @Positive @Max(1_000_000) long cents) implements Command<Paid> {}
 
     public record MyWallet() implements Query<Summary> {}
 
@@ -74,7 +75,11 @@ public final class Wallets {
         service.query(CheckRecoveryCode.class, this::checkRecoveryCode);
         service.query(MyWallet.class, (query, reader) -> {
             Map.Entry<String, Wallet> own = walletOf(reader);
-            return new Summary(own.getKey(), reader.client(), own.getValue().fees(), own.getValue().payments());
+            return new Summary(
+                    own.getKey(),
+                    reader.client(),
+                    own.getValue().fees(),
+                    own.getValue().payments());
         });
     }
 
@@ -93,7 +98,9 @@ public final class Wallets {
             wallets.put(open.name(), new Wallet(open.owner(), open.recoveryHash(), 0, 0));
             call.call(new Money.Pay(open.owner(), WELCOME_CENTS, "welcome"));
         } else {
-            call.require(old.owner().equals(open.owner()) && old.recoveryHash().equals(open.recoveryHash()), Refusal.NAME_TAKEN);
+            call.require(
+                    old.owner().equals(open.owner()) && old.recoveryHash().equals(open.recoveryHash()),
+                    Refusal.NAME_TAKEN);
         }
     }
 
@@ -108,7 +115,8 @@ public final class Wallets {
     private Paid pay(Pay pay, long fee, Invocation call) {
         Map.Entry<String, Wallet> own = walletOf(call);
         Wallet old = own.getValue();
-        call.call(new Money.Pay(wallets.require(pay.payee(), Refusal.UNKNOWN_WALLET).owner(), pay.cents()));
+        call.call(new Money.Pay(
+                wallets.require(pay.payee(), Refusal.UNKNOWN_WALLET).owner(), pay.cents()));
         call.call(new Money.Pay(portal.get(), fee, "fee"));
         wallets.put(own.getKey(), new Wallet(old.owner(), old.recoveryHash(), old.fees() + fee, old.payments() + 1));
         return new Paid(call.nextId(), own.getKey(), pay.payee(), pay.cents(), fee);

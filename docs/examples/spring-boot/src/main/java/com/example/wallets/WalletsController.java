@@ -40,7 +40,10 @@ class WalletsController {
         this.sql = sql;
     }
 
-    /** A user may repeat a payment with the same Idempotency-Key. It takes effect once, and each repeat gets the first answer. */
+    /**
+     * A user may repeat a payment with the same Idempotency-Key. It takes effect once, and each repeat gets the first
+     * answer.
+     */
     @PostMapping("/payments")
     Paid pay(
             @RequestHeader("Authorization") String token,
@@ -66,7 +69,8 @@ class WalletsController {
         } catch (TimeoutException e) {
             throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, e.getMessage(), e);
         }
-        return sql.sql("select line, cents, reference, balance from statement_lines where account = ? and asset = ? order by line")
+        return sql.sql("select line, cents, reference, balance from statement_lines"
+                        + " where account = ? and asset = ? order by line")
                 .params(owner.toHex(), Asset.FIRST)
                 .query(Line.class)
                 .list();

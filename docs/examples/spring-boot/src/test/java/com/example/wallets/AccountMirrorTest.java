@@ -38,7 +38,9 @@ class AccountMirrorTest {
 
     AccountMirrorTest(@TempDir Path folder) throws Exception {
         var database = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
-        new ResourceDatabasePopulator(new ClassPathResource("schema.sql", getClass().getClassLoader())).execute(database);
+        new ResourceDatabasePopulator(
+                        new ClassPathResource("schema.sql", getClass().getClassLoader()))
+                .execute(database);
         sql = JdbcClient.create(database);
         Viewer viewer = new Viewer(folder.resolve("viewer.p12").toString(), "secret");
         new GroupAuthority(party).permit(viewer.key());
@@ -55,7 +57,9 @@ class AccountMirrorTest {
     }
 
     private List<Long> balances() {
-        return sql.sql("select balance from statement_lines order by line").query(Long.class).list();
+        return sql.sql("select balance from statement_lines order by line")
+                .query(Long.class)
+                .list();
     }
 
     @Test
@@ -67,7 +71,9 @@ class AccountMirrorTest {
         credit(1);
         mirror.load();
         assertEquals(List.of(100L, 200L, 300L, 400L, 500L), balances());
-        assertThrows(IllegalStateException.class, () -> mirror.post(new Received(events.get(0).payment(), 2, 200)));
+        assertThrows(
+                IllegalStateException.class,
+                () -> mirror.post(new Received(events.get(0).payment(), 2, 200)));
     }
 
     @Test
@@ -82,7 +88,9 @@ class AccountMirrorTest {
         mirror.load();
         assertEquals(
                 List.of("acme:rice 2 9", "coin 2 200"),
-                sql.sql("select concat(asset, ' ', line, ' ', balance) from accounts order by asset").query(String.class).list());
+                sql.sql("select concat(asset, ' ', line, ' ', balance) from accounts order by asset")
+                        .query(String.class)
+                        .list());
     }
 
     @Test
@@ -91,7 +99,8 @@ class AccountMirrorTest {
         mirror.post(events.get(0));
         harness.advance(Duration.ofDays(500));
         credit(1);
-        String message = assertThrows(IllegalStateException.class, () -> mirror.post(events.get(2))).getMessage();
+        String message = assertThrows(IllegalStateException.class, () -> mirror.post(events.get(2)))
+                .getMessage();
         assertTrue(message.contains("lacks lines 2 to 2"), message);
 
         sql.sql("delete from accounts; delete from statement_lines").update();

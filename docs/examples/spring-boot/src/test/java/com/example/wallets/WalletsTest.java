@@ -21,7 +21,8 @@ import org.kingcobra.mac.LedgerQueries.BalancesOf;
 
 /** The rules of the service need neither Spring nor a network. */
 class WalletsTest {
-    private final ServiceHarness harness = ServiceHarness.ofParties(List.of("acme"), 1, Mounts.ledger(), Mounts.wallets());
+    private final ServiceHarness harness =
+            ServiceHarness.ofParties(List.of("acme"), 1, Mounts.ledger(), Mounts.wallets());
     private final Client portal = permitted("portal");
     private final Client ada = permitted("ada");
     private final Client bob = permitted("bob");

@@ -34,7 +34,7 @@ import org.kingcobra.sim.internal.byzantine.VoteFaults.OddSignatures;
 
 /** One way to misbehave. Each default method acts as the honest protocol does. */
 interface Misbehavior {
-    /** The catalogue: the implementation of each named behavior. */
+    /** The catalog: the implementation of each named behavior. */
     static Misbehavior of(Behavior behavior, BehaviorContext context) {
         return switch (behavior) {
             case EQUIVOCATOR -> BatchSubstitution.equivocating(context);

@@ -106,7 +106,7 @@ public sealed interface SimEvent {
     /** A replica suspects another replica of a fault, without proof. */
     record Suspected(long atMicros, int replicaId, int suspect, String reason) implements AtReplica {}
 
-    /** A replica has learnt that its state after a sequence differs from that of a quorum. */
+    /** A replica has learned that its state after a sequence differs from that of a quorum. */
     record Diverged(long atMicros, int replicaId, long sequence) implements AtReplica {}
 
     /** A periodic sample of a replica's use of memory. */

@@ -176,7 +176,7 @@ final class GroupBoots implements BootMachines {
             group.setAmnesiac(replicaId);
         }
         disk.settle();
-        group.reach(isFirst ? Mark.FIRST_BOOT_CONFIRMED : Mark.LATER_BOOT_RECOGNISED);
+        group.reach(isFirst ? Mark.FIRST_BOOT_CONFIRMED : Mark.LATER_BOOT_RECOGNIZED);
     }
 
     @Override

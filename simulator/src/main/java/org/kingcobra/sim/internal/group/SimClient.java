@@ -564,7 +564,7 @@ final class SimClient {
         if (message instanceof SimMessage.Transfer transfer
                 && transfer.message() instanceof TransferMessage.FoundLinks links) {
             chain = chain.extendedBy(links.page(), group.identities().keys());
-            group.machines().verifyLearnt(node(), chain);
+            group.machines().verifyLearned(node(), chain);
             cores.forEach(core -> core.flush(group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {

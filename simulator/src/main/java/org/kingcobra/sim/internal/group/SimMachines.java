@@ -86,7 +86,7 @@ final class SimMachines {
      * Checks {@code voters-are-consistent}: an honest replica or a client believes only configurations that some
      * replica's state has reached.
      */
-    void verifyLearnt(int node, ConfigurationChain chain) {
+    void verifyLearned(int node, ConfigurationChain chain) {
         Configuration newest = chain.newest();
         if (newest.number() > 0
                 && !group.isByzantine(node)

@@ -335,7 +335,7 @@ final class SimOperator extends OperatorScript {
                     addition.apply(lost, "host:" + replicaId),
                     now -> now.replicaIdOf(lost) == replicaId);
             remove(replicaId);
-            then(() -> group.reach(Mark.ROTATION_CANCELLED));
+            then(() -> group.reach(Mark.ROTATION_CANCELED));
         }
         join(replicaId, addition);
         steps.add(new Step("replica " + voter + " to hand over", executor -> newest().votes(replicaId)));

@@ -723,7 +723,7 @@ final class SimReplica {
         @Override
         public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
             if (isAlive()) {
-                group.machines().verifyLearnt(replicaId, chain);
+                group.machines().verifyLearned(replicaId, chain);
                 budgets.configured(peers.values());
                 group.machines().configured(replicaId, peers);
             }

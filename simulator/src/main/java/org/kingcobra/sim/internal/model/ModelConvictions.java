@@ -31,13 +31,13 @@ final class ModelConvictions {
     /** One conviction, with its lift once there is one. */
     private static final class Entry {
         final long number;
-        final ModelEvidence.Offence offence;
+        final ModelEvidence.Offense offense;
         final CoreModel.Step accusation;
         Optional<Conviction.Lift> lift = Optional.empty();
 
-        Entry(long number, ModelEvidence.Offence offence, CoreModel.Step accusation) {
+        Entry(long number, ModelEvidence.Offense offense, CoreModel.Step accusation) {
             this.number = number;
-            this.offence = offence;
+            this.offense = offense;
             this.accusation = accusation;
         }
     }
@@ -63,36 +63,36 @@ final class ModelConvictions {
     }
 
     /** Returns the number of the conviction. */
-    long convict(CoreModel.Step step, ModelEvidence.Offence offence) {
-        require(members.isMember(offence.key()), CoreRefusal.ACCUSED_HAS_LEFT);
-        Entry last = newestByKey.get(offence.key());
+    long convict(CoreModel.Step step, ModelEvidence.Offense offense) {
+        require(members.isMember(offense.key()), CoreRefusal.ACCUSED_HAS_LEFT);
+        Entry last = newestByKey.get(offense.key());
         if (last != null) {
             require(last.lift.isPresent(), CoreRefusal.ACCUSED_IS_CONVICTED);
-            require(offence.sequence() > last.lift.orElseThrow().sequence(), CoreRefusal.OFFENCE_BEFORE_THE_LIFT);
+            require(offense.sequence() > last.lift.orElseThrow().sequence(), CoreRefusal.OFFENSE_BEFORE_THE_LIFT);
         }
-        Entry entry = new Entry(++count, offence, step);
+        Entry entry = new Entry(++count, offense, step);
         entries.add(entry);
-        newestByKey.put(offence.key(), entry);
+        newestByKey.put(offense.key(), entry);
         if (entries.size() > FaultRecord.CONVICTIONS_MAX) {
             entries.stream()
-                    .filter(each -> !isNewest(each) || !members.isMember(each.offence.key()))
+                    .filter(each -> !isNewest(each) || !members.isMember(each.offense.key()))
                     .findFirst()
                     .ifPresent(oldest -> {
                         entries.remove(oldest);
-                        newestByKey.remove(oldest.offence.key(), oldest);
+                        newestByKey.remove(oldest.offense.key(), oldest);
                     });
         }
         return count;
     }
 
     private boolean isNewest(Entry entry) {
-        return entry.equals(newestByKey.get(entry.offence.key()));
+        return entry.equals(newestByKey.get(entry.offense.key()));
     }
 
     ByteString evidence(long number) {
         return entries.stream()
                 .filter(each -> each.number == number)
-                .map(each -> each.offence.evidence())
+                .map(each -> each.offense.evidence())
                 .findFirst()
                 .orElse(ByteString.EMPTY);
     }
@@ -194,8 +194,8 @@ final class ModelConvictions {
 
     List<ClientId> convictedMembers() {
         return entries.stream()
-                .filter(each -> each.lift.isEmpty() && members.isMember(each.offence.key()))
-                .map(each -> each.offence.key())
+                .filter(each -> each.lift.isEmpty() && members.isMember(each.offense.key()))
+                .map(each -> each.offense.key())
                 .toList();
     }
 
@@ -217,19 +217,19 @@ final class ModelConvictions {
     }
 
     private Conviction conviction(Entry entry) {
-        ModelEvidence.Offence offence = entry.offence;
+        ModelEvidence.Offense offense = entry.offense;
         return new Conviction(
                 entry.number,
-                offence.replicaId(),
-                offence.key(),
-                members.partyOf(offence.key()),
-                offence.kind(),
-                offence.sequence(),
+                offense.replicaId(),
+                offense.key(),
+                members.partyOf(offense.key()),
+                offense.kind(),
+                offense.sequence(),
                 entry.accusation.sender(),
                 entry.accusation.sequence(),
                 timeOf(entry.accusation),
                 entry.lift,
-                Optional.ofNullable(members.successors().get(offence.key())).filter(unused -> isNewest(entry)));
+                Optional.ofNullable(members.successors().get(offense.key())).filter(unused -> isNewest(entry)));
     }
 
     void compare(BatchExecutor executor, FirstDifference found) {

@@ -37,8 +37,8 @@ import org.kingcobra.bft.status.ReplicaFault;
 final class ModelEvidence {
     private static final int BATCHES_KEPT = 1 << 14;
 
-    /** A proven offence. */
-    record Offence(int replicaId, ClientId key, ReplicaFault.Kind kind, long sequence, ByteString evidence) {}
+    /** A proven offense. */
+    record Offense(int replicaId, ClientId key, ReplicaFault.Kind kind, long sequence, ByteString evidence) {}
 
     private final Supplier<Membership> keys;
     private final ModelMembers members;
@@ -65,7 +65,7 @@ final class ModelEvidence {
         results.remove(batch.sequence() - BATCHES_KEPT);
     }
 
-    Offence judge(AccusationProto accusation) {
+    Offense judge(AccusationProto accusation) {
         require(accusation.getSerializedSize() <= Limits.ACCUSATION_BYTES_MAX, CoreRefusal.EVIDENCE_TOO_LARGE);
         try {
             return accusation.hasReply() ? judgeReply(accusation.getReply()) : judgeVotes(accusation.getVotes());
@@ -79,19 +79,19 @@ final class ModelEvidence {
                 .equals(keys.get().historyId().bytes());
     }
 
-    private Offence judgeVotes(ByteString bytes) throws InvalidProtocolBufferException {
+    private Offense judgeVotes(ByteString bytes) throws InvalidProtocolBufferException {
         Optional<Evidence> decoded = MessageCodec.decodeEvidence(bytes);
         require(decoded.isPresent(), CoreRefusal.EVIDENCE_MALFORMED);
         require(isThisHistory(EvidenceProto.parseFrom(bytes).getHistory()), CoreRefusal.VOTES_OF_ANOTHER_HISTORY);
         if (decoded.orElseThrow() instanceof Evidence.Equivocation twice) {
-            return offence(
+            return offense(
                     ReplicaFault.Kind.VOTED_TWICE,
                     isEquivocation(twice.first(), twice.second()),
                     bytes,
                     twice.first(),
                     twice.second());
         } else if (decoded.orElseThrow() instanceof Evidence.HiddenLock hidden) {
-            return offence(
+            return offense(
                     ReplicaFault.Kind.HID_A_LOCK,
                     hidesLock(hidden),
                     bytes,
@@ -99,14 +99,14 @@ final class ModelEvidence {
                     hidden.stopData().vote());
         }
         Evidence.ForgedEnvelope forged = (Evidence.ForgedEnvelope) decoded.orElseThrow();
-        return offence(
+        return offense(
                 ReplicaFault.Kind.PROPOSED_A_FORGERY, isForgery(forged), bytes, forged.proposal(), forged.proposal());
     }
 
     /** One key must have signed both votes, and must have been that voter in the configuration that they name. */
-    private Offence offence(ReplicaFault.Kind kind, boolean isOffence, ByteString evidence, Vote first, Vote second) {
+    private Offense offense(ReplicaFault.Kind kind, boolean isOffense, ByteString evidence, Vote first, Vote second) {
         require(
-                isOffence
+                isOffense
                         && first.replica() == second.replica()
                         && first.slot().membership() == second.slot().membership(),
                 CoreRefusal.VOTES_PROVE_NOTHING);
@@ -117,7 +117,7 @@ final class ModelEvidence {
                 .filter(key -> Stream.of(first, second)
                         .allMatch(vote -> keys.get().isSignedBy(Certificate.of(List.of(vote)), vote.replica(), key)));
         require(signer.isPresent(), CoreRefusal.EVIDENCE_NOT_SIGNED);
-        return new Offence(
+        return new Offense(
                 first.replica(), signer.orElseThrow(), kind, first.slot().sequence(), evidence);
     }
 
@@ -150,7 +150,7 @@ final class ModelEvidence {
                         .isForged(envelopes.get(forged.index()));
     }
 
-    private Offence judgeReply(ByteString bytes) throws InvalidProtocolBufferException {
+    private Offense judgeReply(ByteString bytes) throws InvalidProtocolBufferException {
         SignedReply reply = BoundedProtoParser.parse(SignedReply.getDefaultInstance(), bytes);
         Attestation batch = SignedReplies.attestationOf(reply);
         require(batch.getGroup().equals(keys.get().group().bytes()), CoreRefusal.REPLY_OF_ANOTHER_GROUP);
@@ -173,7 +173,7 @@ final class ModelEvidence {
                     !List.of(batch.getChainHead(), batch.getRoot()).equals(results.get(batch.getSequence())),
                     CoreRefusal.REPLY_IS_TRUE);
         }
-        return new Offence(batch.getReplica(), signer.orElseThrow(), kind, batch.getSequence(), bytes);
+        return new Offense(batch.getReplica(), signer.orElseThrow(), kind, batch.getSequence(), bytes);
     }
 
     /** A leaf counts against the signer only if its path leads to the signed root, since anybody can attach one. */

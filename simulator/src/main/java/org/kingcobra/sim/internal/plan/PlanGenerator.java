@@ -78,7 +78,7 @@ public final class PlanGenerator {
         }
         int choice = random.below(3); // It is the first leader, the second, or any replica.
         int first = Math.min(choice < 2 ? choice : random.below(swarm.replicas()), swarm.replicas() - 1);
-        int apart = 1 + random.below(2); // They are neighbours, or have an honest one between them.
+        int apart = 1 + random.below(2); // They are neighbors, or have an honest one between them.
         if (swarm.f() > 1 && random.below(3) == 0) {
             addColluders(first, apart);
             return;
@@ -208,7 +208,7 @@ public final class PlanGenerator {
         return random.below(2 * Skew.RATE_MAX_PPM + 1) - Skew.RATE_MAX_PPM;
     }
 
-    /** Crashes one replica, two neighbours, all at once, one repeatedly, or each leader in turn. */
+    /** Crashes one replica, two neighbors, all at once, one repeatedly, or each leader in turn. */
     private void addCrash() {
         int how = random.below(8);
         if (how == 2) {

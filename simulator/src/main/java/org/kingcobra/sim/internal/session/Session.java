@@ -7,14 +7,13 @@ import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Workload;
 
 /** A workload in one run. */
 public interface Session {
     /** The services. Every incarnation of every replica creates its own instances from these. */
     List<Mount> mounts();
 
-    /** The release before {@link #mounts}, for a workload that {@link Workload#isUpgraded is upgraded}. */
+    /** The release before {@link #mounts}, for a workload that is upgraded during the run. */
     default List<Mount> earlierMounts() {
         return mounts();
     }

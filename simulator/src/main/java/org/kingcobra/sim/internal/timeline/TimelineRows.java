@@ -24,12 +24,12 @@ final class TimelineRows {
         List<Moment> ordinary = new ArrayList<>();
         timeline.moments().forEach(moment -> (moment.kind().isOrdinary() ? ordinary : rare).add(moment));
         report.violations().forEach(violation -> rare.add(moment(violation, report)));
-        long centreMicros = report.violations().stream()
+        long centerMicros = report.violations().stream()
                 .mapToLong(Violation::atMicros)
                 .min()
                 .orElse(Long.MAX_VALUE);
         int before = (int) ordinary.stream()
-                .filter(moment -> moment.atMicros() <= centreMicros)
+                .filter(moment -> moment.atMicros() <= centerMicros)
                 .count();
         int end = Math.min(ordinary.size(), before + ORDINARY_AFTER);
         int begin = Math.max(0, end - ORDINARY_MAX);

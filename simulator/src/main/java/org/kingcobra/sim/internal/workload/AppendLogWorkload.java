@@ -42,11 +42,11 @@ public final class AppendLogWorkload extends SingleServiceWorkload {
     @Override
     Model model() {
         List<Digest> chain = new ArrayList<>(List.of(Digest.ZERO));
-        return (service, command) -> Optional.of(modelled(chain, command));
+        return (service, command) -> Optional.of(modeled(chain, command));
     }
 
     /** @param chain at each index, the digest of that many lines */
-    private static Reply modelled(List<Digest> chain, Ordered command) {
+    private static Reply modeled(List<Digest> chain, Ordered command) {
         int lines = chain.size();
         chain.add(
                 Digest.hasher().add(chain.get(lines - 1)).add(command.payload()).digest());

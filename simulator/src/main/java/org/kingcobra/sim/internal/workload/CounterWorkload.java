@@ -46,7 +46,7 @@ public final class CounterWorkload extends SingleServiceWorkload {
     @Override
     Model model() {
         long[] count = {0};
-        return (service, command) -> Optional.of(modelled(count, command));
+        return (service, command) -> Optional.of(modeled(count, command));
     }
 
     private static String words(RandomStream random) {
@@ -65,7 +65,7 @@ public final class CounterWorkload extends SingleServiceWorkload {
         };
     }
 
-    private static Reply modelled(long[] count, Ordered command) {
+    private static Reply modeled(long[] count, Ordered command) {
         List<String> words = TextOperations.words(command);
         if (words.size() < 2) { // The service throws for a command without an argument.
             return ServiceFailure.reply(new IndexOutOfBoundsException(), true);

@@ -67,14 +67,14 @@ class DrawsTest {
     }
 
     @Test
-    void emptyFoldersBootOnceAndALostFolderIsRecognised() {
+    void emptyFoldersBootOnceAndALostFolderIsRecognized() {
         SimReport report = run(
                 "1:counter:" + SETTINGS + "1.6.1.2000000:12000000:within.EMPTY:"
                         + "crash,2,10000000+restart,2,10100000,LOST_DIRECTORY",
                 event -> {});
 
         assertEquals(4, report.marks().count(Mark.FIRST_BOOT_CONFIRMED));
-        assertEquals(1, report.marks().count(Mark.LATER_BOOT_RECOGNISED));
+        assertEquals(1, report.marks().count(Mark.LATER_BOOT_RECOGNIZED));
     }
 
     @Test

@@ -124,7 +124,7 @@ final class CarelessService {
             case VIOLATED_CONSTRAINT -> call.call(new Constrained(List.of(1, 0)));
             case GOVERNED_CALL -> call.call(new Unused());
             case ENDLESS_CALLS -> call.call(blunder);
-            case UNDECLARED_TIMER -> call.after(Duration.ZERO, blunder);
+            case UNDECLARED_TIMER -> call.afterRunningTime(Duration.ZERO, blunder);
             case LATE_DECLARATION -> service.event(Unused.class);
             case INDEX_WRITES -> indexed.put(1, "write");
             case INDEX_READS_STATE -> {

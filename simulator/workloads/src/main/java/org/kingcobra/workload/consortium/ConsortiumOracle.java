@@ -522,24 +522,24 @@ final class ConsortiumOracle {
             Map<String, Long> doneMicros = new TreeMap<>();
             int costlyRuns = 0;
             for (DueRun run : runs) {
-                boolean isModelled = run.owner().equals(Factoring.NAME);
+                boolean isModeled = run.owner().equals(Factoring.NAME);
                 long modelMicros = model.nextDueMicros();
                 InvariantViolationException.unless(
                         run.dueMicros() >= doneMicros.getOrDefault(run.owner(), 0L)
                                 && run.dueMicros() <= nowMicros
-                                && (!isModelled || run.dueMicros() == modelMicros),
+                                && (!isModeled || run.dueMicros() == modelMicros),
                         DEADLINES_ARE_MET,
                         "%s runs out of order: after work of %s, while the model's next work is due at %s",
                         run,
                         doneMicros,
                         modelMicros);
                 InvariantViolationException.unless(
-                        !isModelled || costlyRuns < 2,
+                        !isModeled || costlyRuns < 2,
                         DEADLINES_ARE_MET,
                         "%s exceeds the budget of a clock reading",
                         run);
                 doneMicros.put(run.owner(), run.dueMicros());
-                costlyRuns += isModelled && model.runDueWork(reading) ? 1 : 0;
+                costlyRuns += isModeled && model.runDueWork(reading) ? 1 : 0;
             }
             InvariantViolationException.unless(
                     model.nextDueMicros() > nowMicros

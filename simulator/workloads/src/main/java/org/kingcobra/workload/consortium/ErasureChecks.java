@@ -48,9 +48,9 @@ final class ErasureChecks {
     private static final String PREFIX = "person ";
     private static final long GRACE_MICROS = 30_000_000;
     private static final long CHECKPOINTS = 4;
-    private static final ExecuteOnce OLD_REQUEST = underId("old", new PersonalDataService.Enrol(PREFIX, SECRET));
+    private static final ExecuteOnce OLD_REQUEST = underId("old", new PersonalDataService.Enroll(PREFIX, SECRET));
     private static final ExecuteOnce YOUNG_REQUEST =
-            underId("young", new PersonalDataService.Enrol(PREFIX, "anonymous"));
+            underId("young", new PersonalDataService.Enroll(PREFIX, "anonymous"));
 
     private final PartyTraffic business;
     private final Map<String, String> kept = new TreeMap<>();
@@ -59,7 +59,7 @@ final class ErasureChecks {
         this.business = business;
     }
 
-    private static ExecuteOnce underId(String id, PersonalDataService.Enrol request) {
+    private static ExecuteOnce underId(String id, PersonalDataService.Enroll request) {
         return new ExecuteOnce(id, NamedRequest.TAG, NamedRequest.payloadOf(request));
     }
 
@@ -70,11 +70,11 @@ final class ErasureChecks {
         for (int i = 20 + group.random.below(100); i >= 0; i--) {
             String id = PREFIX + i;
             kept.put(id, "name " + group.random.nextLong());
-            writes.add(new PersonalDataService.Enrol(id, i % 32 == 0 ? SECRET : requireNonNull(kept.get(id))));
+            writes.add(new PersonalDataService.Enroll(id, i % 32 == 0 ? SECRET : requireNonNull(kept.get(id))));
             if (i % 32 == 0) {
-                removals.add(new PersonalDataService.Enrol(id, requireNonNull(kept.get(id))));
+                removals.add(new PersonalDataService.Enroll(id, requireNonNull(kept.get(id))));
             } else if (i % 32 == 16) {
-                writes.add(new PersonalDataService.Enrol(id + SECRET, SECRET));
+                writes.add(new PersonalDataService.Enroll(id + SECRET, SECRET));
                 removals.add(new PersonalDataService.Strike(id + SECRET));
             }
         }

@@ -16,12 +16,12 @@ record FormerPartyCleanupChecks(PartyTraffic business, String party) {
     private static final String PREFIX = "employee ";
     private static final int ENTRIES = 4;
 
-    /** Before the expulsion: the party and an honest one write neighbouring entries. */
+    /** Before the expulsion: the party and an honest one write neighboring entries. */
     void store(GroupDriver group) {
         for (int i = 0; i < ENTRIES; i++) {
             group.call(
-                    business.keyOf(party), new PersonalDataService.Enrol(PREFIX + i, PersonalDataService.COSTLY_NAME));
-            group.call(business.operator(group), new PersonalDataService.Enrol(PREFIX + i + " stays", "honest"));
+                    business.keyOf(party), new PersonalDataService.Enroll(PREFIX + i, PersonalDataService.COSTLY_NAME));
+            group.call(business.operator(group), new PersonalDataService.Enroll(PREFIX + i + " stays", "honest"));
         }
         requireRefused(group, party, PersonalDataService.PEOPLE);
     }

@@ -57,9 +57,9 @@ final class ScarceResourceService {
                 (text, call) -> files.put(new FileId(Factoring.party(call), call.nextId()), text);
 
         service.action(Keep.class, (file, call) -> keep.accept(file.text(), call));
-        service.action(KeepLater.class, (file, call) -> call.after(Duration.ZERO, file));
+        service.action(KeepLater.class, (file, call) -> call.afterRunningTime(Duration.ZERO, file));
         service.timer(KeepLater.class, (file, call) -> keep.accept("x".repeat(file.characters()), call));
-        service.action(Postpone.class, (reminder, call) -> call.after(Duration.ofDays(30), reminder));
+        service.action(Postpone.class, (reminder, call) -> call.afterRunningTime(Duration.ofDays(30), reminder));
         service.timer(Postpone.class, (reminder, call) -> {});
         service.action(Rent.class, (rent, call) -> {
             stalls.open(call.nextId(), Factoring.party(call), call, Reason.TOO_MANY_DESKS, Reason.NO_FREE_DESK);

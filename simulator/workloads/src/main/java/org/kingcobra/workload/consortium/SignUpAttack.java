@@ -302,7 +302,7 @@ final class SignUpAttack {
                 new Commit(JointTransaction.of(group.groupId(), List.of(part)).signUnchecked(key)));
     }
 
-    /** The evidence is the claimant's, so the defence takes no more of the accused's allowance than a small step. */
+    /** The evidence is the claimant's, so the defense takes no more of the accused's allowance than a small step. */
     private void accuse(Identity vandal, Customer accused) {
         ByteString evidence = ByteString.copyFrom(new byte[CourtLimits.EVIDENCE_BYTES]);
         Optional<Long> number =

@@ -14,7 +14,7 @@ import org.kingcobra.court.client.Judge;
 
 /**
  * Runs the shipped {@link Arbiter} with a judge that takes time. It needs no thread: the judge answers at once, and this
- * client then holds back the program's requests for the time of the judgement.
+ * client then holds back the program's requests for the time of the judgment.
  */
 final class SlowArbiter extends ForwardingClient {
     private static final int POLL_SECONDS = 2;

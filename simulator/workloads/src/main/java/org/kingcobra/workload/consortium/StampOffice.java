@@ -26,7 +26,7 @@ final class StampOffice {
             call.require(!changed.remark().equals(InvoiceChanged.VOID), Reason.AS_ASKED);
         });
         service.action(Stamp.class, (stamp, call) -> {
-            call.require(call.caller().isPresent(), Reason.NOT_YOURS);
+            call.require(call.advanced().caller().isPresent(), Reason.NOT_YOURS);
             stamps.put((long) stamps.size(), Factoring.party(call) + stamp.text());
             stamp.ending().happen();
         });

@@ -58,7 +58,7 @@ import org.kingcobra.workload.market.Participant.Thrown;
  * The invariants of the workloads {@code market} and {@code court}, checked after every batch.
  *
  * <ul>
- *   <li>{@code deadlines-are-met}: every deadline holds, money goes where it was promised, and sentences are honoured.
+ *   <li>{@code deadlines-are-met}: every deadline holds, money goes where it was promised, and sentences are honored.
  *   <li>{@code no-false-accusation}: no proof convicts a client that has used only the shipped classes. Each vote and
  *       observation counts once.
  *   <li>{@code faults-are-reported}: a cheat is convicted as soon as a victim has shown what the cheat signed.
@@ -237,7 +237,7 @@ final class MarketInvariants implements Check {
                     .stream()
                     .anyMatch(coin -> coin.to(slip.receiver()).equals(slip.spend()))) {
                 findings.add(
-                        DEADLINES_ARE_MET, event, "a slip is not honoured although its payer has the coin: " + slip);
+                        DEADLINES_ARE_MET, event, "a slip is not honored although its payer has the coin: " + slip);
             }
         }
     }

@@ -210,7 +210,7 @@ class MarketInvariantsTest {
     }
 
     @Test
-    void aSlipThatIsNotHonouredThoughItsCoinIsFreeIsFound() {
+    void aSlipThatIsNotHonoredThoughItsCoinIsFreeIsFound() {
         begin();
         order(BOB, slip(1, BOB));
         assertEquals(List.of(), found());

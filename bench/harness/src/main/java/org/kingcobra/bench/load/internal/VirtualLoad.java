@@ -9,7 +9,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import org.kingcobra.bench.load.internal.Tally.Ending;
 
-/** Runs an {@link OpenLoop} against a modelled group, in virtual time with a tick of one millisecond. */
+/** Runs an {@link OpenLoop} against a modeled group, in virtual time with a tick of one millisecond. */
 public final class VirtualLoad {
     private static final long MILLI = 1_000_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 
 /**
- * The last check before execution, and the second line of defence. It executes only bytes whose SHA-256 a quorum has
+ * The last check before execution, and the second line of defense. It executes only bytes whose SHA-256 a quorum has
  * accepted, and it skips or repeats no batch. It runs on the artifact's delivery thread.
  */
 final class ArtifactDelivery {

@@ -81,7 +81,7 @@ final class ArtifactReplica implements ReplicaControl {
         this.threads = new ReplicaThreads(index, this::threadDied);
     }
 
-    /** Builds the artifact and opens its port, without dialling any peer. */
+    /** Builds the artifact and opens its port, without dialing any peer. */
     void open() {
         threads.call("open its port", () -> {
             ArtifactView membership =
@@ -99,7 +99,7 @@ final class ArtifactReplica implements ReplicaControl {
         });
     }
 
-    /** Closes the port after every replica has dialled. */
+    /** Closes the port after every replica has dialed. */
     void shutPort() {
         List<Thread> listeners = listeners();
         threads.call("shut its port", () -> {

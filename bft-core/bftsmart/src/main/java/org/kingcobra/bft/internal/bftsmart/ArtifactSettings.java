@@ -103,7 +103,7 @@ public final class ArtifactSettings {
     static final class Addresses extends HostsConfig {
         private static final String LOOPBACK = "127.0.0.1";
 
-        /** Nothing listens on port 0: dialling it is refused. */
+        /** Nothing listens on port 0: dialing it is refused. */
         private static final int NOWHERE = 0;
 
         private volatile boolean isConnected;

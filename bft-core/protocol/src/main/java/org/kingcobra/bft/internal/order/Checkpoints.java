@@ -40,14 +40,14 @@ final class Checkpoints {
         if (state.signsCheckpoint(sequence)) {
             sign(sequence, digest);
         }
-        stabilise();
+        stabilize();
     }
 
     /** On a multiple of K at which no checkpoint is due: extend the log by K. That is progress, as a stable checkpoint is. */
     void onDeferred(long sequence) {
         state.instances.defer(sequence);
         timeout.recover(state.waitingSinceMicros(), state.nowMicros);
-        stabilise();
+        stabilize();
     }
 
     /** Whether this replica knows the digest of its own state at a checkpoint that is not stable yet. */
@@ -129,23 +129,23 @@ final class Checkpoints {
                 && proven.stream().noneMatch(known -> known.sequence() >= certificate.sequence())) {
             proven = Optional.of(certificate);
         }
-        stabilise();
+        stabilize();
     }
 
     /**
      * Waits for the digest of its own state, which may differ. A replica that has deferred a certified checkpoint had another
      * state at an earlier one.
      */
-    private void stabilise() {
+    private void stabilize() {
         proven.filter(certificate -> state.instances.isDeferred(certificate.sequence()))
                 .ifPresent(this::diverged);
         proven.filter(certificate -> certificate.sequence() > state.instances.stableSequence()
                         && ownStates.containsKey(certificate.sequence()))
-                .ifPresent(this::stabilise);
+                .ifPresent(this::stabilize);
     }
 
     /** On Q CHECKPOINTs for the digest that this replica has too: the checkpoint is stable, so cut the log. */
-    private void stabilise(Certificate certificate) {
+    private void stabilize(Certificate certificate) {
         Optional<Digest> own = Optional.ofNullable(ownStates.get(certificate.sequence()));
         if (own.filter(digest -> !digest.equals(certificate.digest())).isPresent()) {
             diverged(certificate);
@@ -155,7 +155,7 @@ final class Checkpoints {
             state.setDiverged(false); // The replica has converged again without a state transfer.
         }
         state.lagging.beforeStable();
-        state.instances.stabilise(certificate);
+        state.instances.stabilize(certificate);
         state.forgetBefore(certificate);
         votes.headMap(certificate.sequence(), true).clear();
         ownStates.headMap(certificate.sequence(), true).clear();
@@ -177,9 +177,9 @@ final class Checkpoints {
         ownStates.clear();
         votes.values().forEach(box -> box.remove(state.me));
         if (checkpoint.sequence() > state.instances.stableSequence()) {
-            stabilise(checkpoint); // A higher one may be certified, but it is not reached yet.
+            stabilize(checkpoint); // A higher one may be certified, but it is not reached yet.
         }
-        stabilise();
+        stabilize();
     }
 
     /** This replica's CHECKPOINTs that are not stable yet, for retransmission. */

@@ -174,7 +174,7 @@ final class ConsensusLog {
     }
 
     /** The log now begins after the checkpoint. */
-    void stabilise(Certificate checkpoint) {
+    void stabilize(Certificate checkpoint) {
         check(checkpoint.sequence() > stableSequence(), "checkpoint %s below the stable one", checkpoint.sequence());
         stable = Optional.of(checkpoint);
         stableSequence = checkpoint.sequence();

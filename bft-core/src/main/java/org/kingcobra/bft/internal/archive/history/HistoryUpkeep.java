@@ -184,7 +184,7 @@ public final class HistoryUpkeep implements AutoCloseable {
         }
     }
 
-    /** Full disks stop agreed time. Files keep ageing meanwhile, by the monotonic clock. */
+    /** Full disks stop agreed time. Files keep aging meanwhile, by the monotonic clock. */
     private void retain(HistoryWriter.Progress progress) throws IOException {
         if (host.agreedTimeMicros() != agreedMicros || agreedMicros == 0) {
             agreedMicros = host.agreedTimeMicros();

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
  * One entry of a batch's Merkle tree. It names its group and batch, because other COSE tools compare entries only.
  *
  * @param request the SHA-256 of the envelope that this batch executed. It is empty for an event, and for an answer with a
- *     remembered result: replicas recognise a repeated operation by a weak hash, which its client could make collide
+ *     remembered result: replicas recognize a repeated operation by a weak hash, which its client could make collide
  * @param agreedTimeMicros the agreed time at which it did, in microseconds since the epoch; 0 without a request
  * @param leaf an encoded {@code Leaf}
  */

@@ -24,7 +24,7 @@ record RunSizes(int pageBytes) {
         return rangePages() * pageBytes;
     }
 
-    /** A smaller range joins its neighbour: 256 KiB. */
+    /** A smaller range joins its neighbor: 256 KiB. */
     long rangeBytesMin() {
         return rangeBytesMax() / 8;
     }

@@ -81,8 +81,12 @@ class ChangedReleaseTest {
                 change("a removal", (state, call, release) -> state.map.remove(release)),
                 change("a map", (state, call, release) -> (release == 1 ? state.map : state.other).put(1, 7)),
                 change("a cell", (state, call, release) -> state.cell.set(release)),
-                change("a delay", (state, call, release) -> call.after(Duration.ofDays(release), new Remind(1))),
-                change("a timer", (state, call, release) -> call.after(Duration.ofDays(1), new Remind(release))),
+                change(
+                        "a delay",
+                        (state, call, release) -> call.afterRunningTime(Duration.ofDays(release), new Remind(1))),
+                change(
+                        "a timer",
+                        (state, call, release) -> call.afterRunningTime(Duration.ofDays(1), new Remind(release))),
                 change("an untyped map", (state, call, release) -> state.inMemory.put(1L, (long) release)));
     }
 

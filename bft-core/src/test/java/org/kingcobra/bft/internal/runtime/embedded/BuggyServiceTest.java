@@ -107,7 +107,7 @@ class BuggyServiceTest {
     }
 
     @Test
-    void aStartWithoutTwoReplicasFoldersDoesNotInitialiseThem() throws IOException {
+    void aStartWithoutTwoReplicasFoldersDoesNotInitializeThem() throws IOException {
         count(Counter::new, 3);
         for (int replicaId = 1; replicaId <= 2; replicaId++) {
             Files.move(GroupFolder.replica(folder, replicaId), folder.resolve("unmounted-" + replicaId));

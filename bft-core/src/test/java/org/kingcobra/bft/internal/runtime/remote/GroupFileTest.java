@@ -42,7 +42,7 @@ class GroupFileTest {
                 "  authority:|  boss:|group id does not match the genesis",
                 "]:7400|]|HOST:PORT",
                 "services:|replicas:|duplicate key",
-                "# A KingCobra|colour: red #|unknown fields",
+                "# A KingCobra|color: red #|unknown fields",
                 "replicas:|replica:|mapping"
             })
     void anEditedFileIsRefusedWithTheReason(String before, String after, String expected, @TempDir Path folder)

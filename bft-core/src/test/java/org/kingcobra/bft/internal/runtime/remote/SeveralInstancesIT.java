@@ -51,7 +51,7 @@ class SeveralInstancesIT {
     private final List<Process> started = new ArrayList<>();
     private final Set<Integer> sent = new HashSet<>();
 
-    /** The position in the chronicle that each acknowledgement has named. */
+    /** The position in the chronicle that each acknowledgment has named. */
     private final Map<Integer, Integer> acknowledged = new TreeMap<>();
 
     @TempDir

@@ -86,12 +86,12 @@ public record Components<P extends Comparable<P>>(List<List<P>> strong, List<Lis
      * @throws IllegalStateException if these are not the components of the graph
      */
     public void verify(MoneyFlowGraph<P> graph) {
-        int[][] neighbours = IntStream.range(0, graph.parties().size())
-                .mapToObj(graph::neighbours)
+        int[][] neighbors = IntStream.range(0, graph.parties().size())
+                .mapToObj(graph::neighbors)
                 .toArray(int[][]::new);
         verify(graph, strong, graph.payees);
         verify(graph, Lists.reverse(strong), graph.payers);
-        verify(graph, weak, neighbours);
+        verify(graph, weak, neighbors);
     }
 
     private void verify(MoneyFlowGraph<P> graph, List<List<P>> components, int[][] next) {

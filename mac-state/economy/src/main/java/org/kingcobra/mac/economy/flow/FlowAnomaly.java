@@ -38,7 +38,7 @@ public record FlowAnomaly<P>(P party, List<P> ring, long sharePpm, long medianPp
      * A party is compared with the peers that have as many payers and payees, and with this many more on each side, because shares
      * fall with that number. Turnover would not do: rings raise it, so their members would be each other's peers.
      */
-    public static final int NEIGHBOURS = 20;
+    public static final int NEIGHBORS = 20;
 
     /** Five percentage points. Without it, any difference from equal peers would be an anomaly. */
     public static final long DEVIATION_PPM_MIN = 50_000;
@@ -77,7 +77,7 @@ public record FlowAnomaly<P>(P party, List<P> ring, long sharePpm, long medianPp
                 end++;
             }
             Baseline near = Baseline.of(
-                    rings.subList(Math.max(0, start - NEIGHBOURS), Math.min(counts.length, end + NEIGHBOURS)));
+                    rings.subList(Math.max(0, start - NEIGHBORS), Math.min(counts.length, end + NEIGHBORS)));
             for (int i = start; i < end; i++) {
                 P party = active.get(i);
                 Ring<P> ring = rings.get(i);

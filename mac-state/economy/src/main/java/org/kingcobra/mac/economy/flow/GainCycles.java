@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 
 /**
  * Finds cycles of exchanges that return more than was put in: arbitrage, or a ring that marks prices up. A gain cycle

@@ -25,7 +25,7 @@ import org.jgrapht.traverse.DegeneracyOrderingIterator;
  * the set, in either direction (Seidman, Network Structure and Minimum Degree, 1983).
  *
  * @param numbers for each party, the largest k whose k-core holds it
- * @param peelingOrder the certificate: all parties by ascending core number, each with at most that many later neighbours
+ * @param peelingOrder the certificate: all parties by ascending core number, each with at most that many later neighbors
  */
 public record HubAnalysis<P extends Comparable<P>>(SortedMap<P, Integer> numbers, List<P> peelingOrder) {
     public HubAnalysis {
@@ -42,7 +42,7 @@ public record HubAnalysis<P extends Comparable<P>>(SortedMap<P, Integer> numbers
         Iterator<Integer> peeling = new DegeneracyOrderingIterator<>(graph.fill(new SimpleGraph<>(DefaultEdge.class)));
         while (peeling.hasNext()) {
             int party = peeling.next();
-            number = Math.max(number, degree(graph.neighbours(party), peeled));
+            number = Math.max(number, degree(graph.neighbors(party), peeled));
             peeled.set(party);
             numbers.put(graph.parties().get(party), number);
             order.add(graph.parties().get(party));
@@ -52,9 +52,9 @@ public record HubAnalysis<P extends Comparable<P>>(SortedMap<P, Integer> numbers
         return result;
     }
 
-    private static int degree(int[] neighbours, BitSet peeled) {
+    private static int degree(int[] neighbors, BitSet peeled) {
         return (int)
-                Arrays.stream(neighbours).filter(other -> !peeled.get(other)).count();
+                Arrays.stream(neighbors).filter(other -> !peeled.get(other)).count();
     }
 
     /** The parties of the k-core, ascending. */
@@ -81,13 +81,13 @@ public record HubAnalysis<P extends Comparable<P>>(SortedMap<P, Integer> numbers
         for (P party : peelingOrder) {
             int index = graph.index(party);
             int number = byIndex[index];
-            int[] neighbours = graph.neighbours(index);
+            int[] neighbors = graph.neighbors(index);
             checkState(
-                    number >= previous && degree(neighbours, peeled) <= number,
+                    number >= previous && degree(neighbors, peeled) <= number,
                     "expected a higher core number of %s",
                     party);
             checkState(
-                    Arrays.stream(neighbours)
+                    Arrays.stream(neighbors)
                                     .filter(other -> byIndex[other] >= number)
                                     .count()
                             >= number,
@@ -155,7 +155,7 @@ public record HubAnalysis<P extends Comparable<P>>(SortedMap<P, Integer> numbers
                 order.add(graph.parties().get(party));
                 Arrays.stream(graph.payees[party]).forEach(payee -> payers[payee]--);
                 Arrays.stream(graph.payers[party]).forEach(payer -> payees[payer]--);
-                pending.addAll(Ints.asList(graph.neighbours(party)));
+                pending.addAll(Ints.asList(graph.neighbors(party)));
             }
         }
         DirectedCore<P> result = new DirectedCore<>(payersMin, payeesMin, graph.named(core.stream()), order);

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import java.math.BigInteger;
 import java.util.Collection;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 
 /** The share of all money that the poorest parties hold (Lorenz, Methods of Measuring the Concentration of Wealth, 1905). */
 public final class LorenzCurve {

@@ -215,7 +215,7 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
     }
 
     /** Indexes of a party's payers and payees, each once. */
-    int[] neighbours(int party) {
+    int[] neighbors(int party) {
         return IntStream.concat(
                         Arrays.stream(payees[party]),
                         Arrays.stream(payers[party]).filter(payer -> Arrays.binarySearch(payees[party], payer) < 0))

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.economy.price.Arithmetic.Input;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Purchase;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Residuals;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.economy.price.Arithmetic.Input;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Purchase;
@@ -102,7 +102,7 @@ final class FisherSolver {
             }
         }
         SpendingForest<T> forest = new SpendingForest<>(math, budgets, market.goods(), edges, support);
-        if (!forest.optimise(pivotsMax)) {
+        if (!forest.optimize(pivotsMax)) {
             return Optional.empty();
         }
         List<T> prices = IntStream.range(0, market.goods())

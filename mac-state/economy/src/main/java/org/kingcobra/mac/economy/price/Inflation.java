@@ -3,7 +3,7 @@ package org.kingcobra.mac.economy.price;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.List;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.mac.economy.price.PriceIndex.Sale;
 

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 
 /**
  * Exact price indices. A level of 1 means unchanged prices. Only goods that sold in both periods are compared.

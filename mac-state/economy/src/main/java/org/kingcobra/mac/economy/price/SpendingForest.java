@@ -5,8 +5,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * An active-set method for Shmyrev's convex programme, whose optimum is the equilibrium of a linear Fisher market.
- * Source of the programme: Shmyrev, Journal of Applied and Industrial Mathematics 3(4), 2009.
+ * An active-set method for Shmyrev's convex program, whose optimum is the equilibrium of a linear Fisher market.
+ * Source of the program: Shmyrev, Journal of Applied and Industrial Mathematics 3(4), 2009.
  *
  * <p>Buyers and goods are nodes. The edges with positive spending form a forest, and every budget is always spent.
  * <ol>
@@ -69,7 +69,7 @@ final class SpendingForest<T> {
     }
 
     /** Returns whether the optimum was reached within the given number of pivots. Call it once. */
-    boolean optimise(long pivotsMax) {
+    boolean optimize(long pivotsMax) {
         spreadBudgets();
         for (long pivots = 0; pivots < pivotsMax; pivots++) {
             while (!unbalanced.isEmpty()) {
@@ -99,18 +99,18 @@ final class SpendingForest<T> {
         return node < budgets.size();
     }
 
-    /** Each buyer starts with equal spending on their edges of the support, or else on their favourite good. */
+    /** Each buyer starts with equal spending on their edges of the support, or else on their favorite good. */
     private void spreadBudgets() {
         List<T> degree = math.zeros(budgets.size());
-        int[] favourite = new int[budgets.size()];
-        Arrays.fill(favourite, NONE);
+        int[] favorite = new int[budgets.size()];
+        Arrays.fill(favorite, NONE);
         for (int edge = 0; edge < edges.size(); edge++) {
             int buyer = edges.get(edge).buyer();
-            if (favourite[buyer] == NONE
+            if (favorite[buyer] == NONE
                     || math.isLess(
-                            edges.get(favourite[buyer]).utility(),
+                            edges.get(favorite[buyer]).utility(),
                             edges.get(edge).utility())) {
-                favourite[buyer] = edge;
+                favorite[buyer] = edge;
             }
             if (support.get(edge)) {
                 math.add(degree, buyer, math.one());
@@ -122,7 +122,7 @@ final class SpendingForest<T> {
         }
         for (int buyer = 0; buyer < budgets.size(); buyer++) {
             if (firstArc[buyer] == NONE) {
-                link(favourite[buyer], budgets.get(buyer));
+                link(favorite[buyer], budgets.get(buyer));
             }
         }
     }

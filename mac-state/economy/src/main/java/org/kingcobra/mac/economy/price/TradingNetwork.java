@@ -28,7 +28,7 @@ import org.jgrapht.graph.DefaultEdge;
 import org.jgrapht.graph.DefaultWeightedEdge;
 import org.jgrapht.graph.SimpleWeightedGraph;
 import org.jgrapht.traverse.BreadthFirstIterator;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 
 /**
  * Sellers and buyers of one unit each, who trade only through price-setting traders. Traders post bids and asks; each
@@ -136,7 +136,7 @@ public final class TradingNetwork {
     }
 
     /**
-     * A subgame-perfect equilibrium, checked by {@link #isEquilibrium}. It maximises welfare. Exactly the traders with an
+     * A subgame-perfect equilibrium, checked by {@link #isEquilibrium}. It maximizes welfare. Exactly the traders with an
      * essential link make a profit in it.
      */
     public Play equilibrium() {
@@ -230,7 +230,7 @@ public final class TradingNetwork {
     }
 
     /**
-     * The value of a unit at each trader: a dual solution of the welfare programme. The trades order these prices and
+     * The value of a unit at each trader: a dual solution of the welfare program. The trades order these prices and
      * bound them. Weighting the bounds by rank makes every inequality strict that can be, so essential links earn a
      * margin.
      */

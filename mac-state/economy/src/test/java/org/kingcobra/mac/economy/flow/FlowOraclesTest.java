@@ -19,14 +19,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Rational;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.economy.flow.GainCycles.Exchange;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
-import org.kingcobra.mac.economy.flow.PovertyProgramme.Plan;
-import org.kingcobra.mac.economy.flow.PovertyProgramme.Policy;
+import org.kingcobra.mac.economy.flow.PovertyProgram.Plan;
+import org.kingcobra.mac.economy.flow.PovertyProgram.Policy;
 
 class FlowOraclesTest {
     private static final MoneyFlowGraph<String> NOTES =
@@ -139,10 +139,10 @@ class FlowOraclesTest {
 
     @Test
     void thePovertyToyTakesTheMostEqualOptimum() {
-        PovertyProgramme<String> programme = new PovertyProgramme<>(TOY, Map.of(), new Policy(40, 40, 30));
-        Plan<String> plan = programme.solve();
-        assertEquals(Rational.of(145), programme.objective(TOY));
-        assertEquals(Rational.of(85), programme.objective(plan.balances()));
+        PovertyProgram<String> program = new PovertyProgram<>(TOY, Map.of(), new Policy(40, 40, 30));
+        Plan<String> plan = program.solve();
+        assertEquals(Rational.of(145), program.objective(TOY));
+        assertEquals(Rational.of(85), program.objective(plan.balances()));
         assertEquals(
                 Stream.of(140, 120, 45, 45)
                         .map(halves -> Rational.of(halves, 2))
@@ -228,7 +228,7 @@ class FlowOraclesTest {
         MaximumFlow<String> flow = MaximumFlow.of(NOTES, "mint", "sink");
         HubAnalysis<String> cores = HubAnalysis.of(NOTES);
         List<List<String>> one = List.of(NOTES.parties());
-        Function<Policy, PovertyProgramme<String>> toy = policy -> new PovertyProgramme<>(TOY, Map.of(), policy);
+        Function<Policy, PovertyProgram<String>> toy = policy -> new PovertyProgram<>(TOY, Map.of(), policy);
         List<Executable> checks = List.of(
                 () -> new MaximumFlow<>("mint", "sink", 0, Collections.nCopies(9, 0L), flow.sourceSide(), flow.cut())
                         .verify(NOTES),

@@ -32,7 +32,7 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.economy.flow.GainCycles.Exchange;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 
@@ -239,9 +239,9 @@ class FlowProperties {
                                 .sum()
                         <= (isAllowed ? budget : 0))
                 .toList();
-        PovertyProgramme.Policy policy =
-                new PovertyProgramme.Policy(4, 5, budget, Rational.of(reserveFifths, 5), Rational.of(epsilonHalves, 2));
-        PovertyProgramme.Plan<Integer> plan = new PovertyProgramme<>(
+        PovertyProgram.Policy policy =
+                new PovertyProgram.Policy(4, 5, budget, Rational.of(reserveFifths, 5), Rational.of(epsilonHalves, 2));
+        PovertyProgram.Plan<Integer> plan = new PovertyProgram<>(
                         Maps.toMap(parties, before::get), Maps.toMap(parties, weights::get), policy)
                 .solve();
         List<Long> after = List.copyOf(plan.balances().values());

@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Purchase;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Residuals;
@@ -70,7 +70,7 @@ class FisherMarketProperties {
                 market.residuals(cheaper, result.allocation()).holds());
     }
 
-    /** The equilibrium prices are the only minimum of this dual of the Eisenberg-Gale programme. */
+    /** The equilibrium prices are the only minimum of this dual of the Eisenberg-Gale program. */
     private static double dual(double[] prices, double[] budgets, double[][] utilities) {
         double sum = prices[0] + prices[1] + prices[2];
         for (int buyer = 0; buyer < 3; buyer++) {

@@ -11,12 +11,12 @@ import java.util.stream.LongStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.mac.economy.price.Inflation.Period;
 import org.kingcobra.mac.economy.price.PriceIndex.Sale;
-import org.kingcobra.mac.exchange.CapitalisationIndex;
-import org.kingcobra.mac.exchange.CapitalisationIndex.Constituent;
+import org.kingcobra.mac.exchange.CapitalizationIndex;
+import org.kingcobra.mac.exchange.CapitalizationIndex.Constituent;
 
 class IndexProperties {
     private static final List<Sale> BASE = List.of(new Sale("bread", 10, 20), new Sale("milk", 5, 20));
@@ -63,8 +63,8 @@ class IndexProperties {
         double[] shares = {10, 0, 0, 0};
         double[] prices = {5, 0, 0, 0};
         double level = 100;
-        CapitalisationIndex index =
-                CapitalisationIndex.startingAt(Rational.of(100), Map.of("s0", Constituent.of(10, 5)));
+        CapitalizationIndex index =
+                CapitalizationIndex.startingAt(Rational.of(100), Map.of("s0", Constituent.of(10, 5)));
         for (int event = 0; event < 20; event++) {
             int stock = random.nextInt(4);
             int number = 1 + random.nextInt(9);

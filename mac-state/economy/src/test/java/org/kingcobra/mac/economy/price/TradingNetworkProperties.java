@@ -20,7 +20,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.economy.price.TradingNetwork.Agent;
 import org.kingcobra.mac.economy.price.TradingNetwork.Link;
 import org.kingcobra.mac.economy.price.TradingNetwork.Play;

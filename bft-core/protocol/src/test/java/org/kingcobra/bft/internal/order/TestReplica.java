@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Incarnation;
@@ -36,10 +34,10 @@ final class TestReplica {
             .with(new OrderSettings.Shortcuts(
                     LAST_VOTE_WAIT_MICROS, OrderSettings.Shortcuts.DEFAULT.inlineBytesMax(), true));
     static final List<Identity> KEYS = IntStream.range(0, 4)
-            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
+            .mapToObj(replicaId -> TestKeys.named("replica " + replicaId))
             .toList();
     static final Membership MEMBERSHIP =
-            new Membership(Digest.ZERO, 0, KEYS.stream().map(Identity::id).toList(), Ed25519.fastest());
+            new Membership(Digest.ZERO, 0, KEYS.stream().map(Identity::id).toList(), TestKeys::verify);
     static final Batch ONE = batch("one");
     static final Batch TWO = batch("two");
 
@@ -60,7 +58,7 @@ final class TestReplica {
         Membership counting = new Membership(
                 Digest.ZERO, 0, KEYS.stream().map(Identity::id).toList(), (signer, digest, signature) -> {
                     signatureChecks++;
-                    return Ed25519.fastest().verify(signer, digest, signature);
+                    return TestKeys.verify(signer, digest, signature);
                 });
         this.replica = new OrderingReplica(new Replica(counting, me, KEYS.get(me)), settings, validation, incarnation);
     }

@@ -5,17 +5,17 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.ImmutableSortedMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.Asset;
 
 /**
- * An exact stock index: market capitalisation over a divisor. Only prices move the level; every other change adjusts
+ * An exact stock index: market capitalization over a divisor. Only prices move the level; every other change adjusts
  * the divisor. An unknown symbol, an empty index or a number that is not positive is an
  * {@link IllegalArgumentException}. Source: S&amp;P Dow Jones Indices, Index Mathematics Methodology.
  *
  * @param constituents by symbol
  */
-public record CapitalisationIndex(Map<String, Constituent> constituents, Rational divisor) {
+public record CapitalizationIndex(Map<String, Constituent> constituents, Rational divisor) {
     /** The outstanding shares of a stock, and the price of one in an asset. */
     public record Constituent(Rational shares, Rational price, String currency) {
         public Constituent {
@@ -33,7 +33,7 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
      *
      * @throws IllegalArgumentException if there is no constituent, their currencies differ, or the divisor is not positive
      */
-    public CapitalisationIndex {
+    public CapitalizationIndex {
         constituents = ImmutableSortedMap.copyOf(constituents);
         long currencies = constituents.values().stream()
                 .map(Constituent::currency)
@@ -44,26 +44,26 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
     }
 
     /** An index that starts at the given level, such as 100. */
-    public static CapitalisationIndex startingAt(Rational level, Map<String, Constituent> constituents) {
+    public static CapitalizationIndex startingAt(Rational level, Map<String, Constituent> constituents) {
         checkPositive("level", level);
-        return new CapitalisationIndex(
-                constituents, capitalisation(constituents).dividedBy(level));
+        return new CapitalizationIndex(
+                constituents, capitalization(constituents).dividedBy(level));
     }
 
-    /** The market capitalisation divided by the divisor. */
+    /** The market capitalization divided by the divisor. */
     public Rational level() {
-        return capitalisation(constituents).dividedBy(divisor);
+        return capitalization(constituents).dividedBy(divisor);
     }
 
     /** The index after a trade at this price. */
-    public CapitalisationIndex withPrice(String symbol, long price) {
+    public CapitalizationIndex withPrice(String symbol, long price) {
         Constituent old = get(symbol);
-        return new CapitalisationIndex(
+        return new CapitalizationIndex(
                 replace(symbol, new Constituent(old.shares(), Rational.of(price), old.currency())), divisor);
     }
 
     /** The index after a split of each share into {@code ratio} shares. */
-    public CapitalisationIndex withSplit(String symbol, Rational ratio) {
+    public CapitalizationIndex withSplit(String symbol, Rational ratio) {
         checkPositive("ratio", ratio);
         Constituent old = get(symbol);
         return with(
@@ -71,12 +71,12 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
     }
 
     /** Adds a constituent, or restates one after a share issue or a special dividend. */
-    public CapitalisationIndex with(String symbol, Constituent constituent) {
+    public CapitalizationIndex with(String symbol, Constituent constituent) {
         return startingAt(level(), replace(symbol, constituent));
     }
 
     /** The index without a constituent, at the same level. */
-    public CapitalisationIndex without(String symbol) {
+    public CapitalizationIndex without(String symbol) {
         Map<String, Constituent> rest = new TreeMap<>(constituents);
         rest.remove(symbol, get(symbol));
         return startingAt(level(), rest);
@@ -96,7 +96,7 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
         return changed;
     }
 
-    private static Rational capitalisation(Map<String, Constituent> constituents) {
+    private static Rational capitalization(Map<String, Constituent> constituents) {
         return constituents.values().stream()
                 .map(one -> one.shares().times(one.price()))
                 .reduce(Rational.ZERO, Rational::plus);

@@ -21,7 +21,7 @@ import org.kingcobra.testing.ChildJvm;
 /** Checks docs/spec with TLC. The long searches run nightly, since no change of the code affects them. */
 @Tag("full")
 class SpecificationTest {
-    private static final Path SPECIFICATION = Path.of("..", "docs", "spec");
+    private static final Path SPECIFICATION = Path.of("..", "..", "docs", "spec");
     private static final String HOLDS = "Flaw = \"none\"";
     private static final int NO_ERROR = 0;
     private static final int INVARIANT_VIOLATED = 12;

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.model;
+package org.kingcobra.bft.math;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;

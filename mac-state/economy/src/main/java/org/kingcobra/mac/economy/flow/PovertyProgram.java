@@ -15,20 +15,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 
 /**
- * Redistribution that minimises the weighted wealth of the rich minus that of the poor, and harms neither.
+ * Redistribution that minimizes the weighted wealth of the rich minus that of the poor, and harms neither.
  *
- * <p>The linear programme of the design notes is unbounded: it conserves nothing, and its only constraint is on counts.
+ * <p>The linear program of the design notes is unbounded: it conserves nothing, and its only constraint is on counts.
  * This corrected form has transfers from rich to poor as its variables, within the limits of a {@link Policy}. Of
  * several optima it takes the lexicographically most equal one. The Gini coefficient never rises.
  *
- * <p>The programme separates into two continuous knapsacks (Dantzig, Discrete-Variable Extremum Problems, 1957), so it is
+ * <p>The program separates into two continuous knapsacks (Dantzig, Discrete-Variable Extremum Problems, 1957), so it is
  * solved exactly by sorting. The certificate is a dual solution with a gap of 0.
  */
-public final class PovertyProgramme<P extends Comparable<P>> {
+public final class PovertyProgram<P extends Comparable<P>> {
     /**
      * The limits of redistribution. Amounts are units of money.
      *
@@ -103,12 +103,12 @@ public final class PovertyProgramme<P extends Comparable<P>> {
     private final long budget;
 
     /**
-     * States the programme.
+     * States the program.
      *
      * @param weights each at least 1; a missing weight is 1
      * @throws IllegalArgumentException if a balance is negative, or their sum exceeds 2^63 - 1
      */
-    public PovertyProgramme(Map<P, Long> balances, Map<P, Integer> weights, Policy policy) {
+    public PovertyProgram(Map<P, Long> balances, Map<P, Integer> weights, Policy policy) {
         this.balances = ImmutableSortedMap.copyOf(balances);
         long total = LorenzCurve.of(balances.values()).total();
         this.balances.forEach((party, balance) -> {

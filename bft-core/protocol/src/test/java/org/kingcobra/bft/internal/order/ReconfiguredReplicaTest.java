@@ -12,7 +12,6 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Incarnation;
@@ -33,7 +32,7 @@ import org.kingcobra.bft.model.Identity;
 /** Replica 1 in configuration 1, which begins at sequence 3, or just before it. */
 class ReconfiguredReplicaTest {
     private static final long ID = Membership.idAfter(0, 1);
-    private static final Identity NEW = Identities.wellKnown("newcomer");
+    private static final Identity NEW = TestKeys.named("newcomer");
 
     private static TestReplica reconfigured(boolean votes) {
         TestReplica node = new TestReplica(1, Incarnation.first(4), TestReplica.SETTINGS);
@@ -93,7 +92,7 @@ class ReconfiguredReplicaTest {
             }
         });
         Member standby = new Member(TestReplica.KEYS.get(1).id(), "", /* votes= */ false, /* isStandby= */ true, "");
-        learn(node, now -> now.with(4, new Member(Identities.wellKnown("voter").id(), "", true)));
+        learn(node, now -> now.with(4, new Member(TestKeys.named("voter").id(), "", true)));
         learn(node, now -> now.with(1, standby));
         node.decides(1, TestReplica.ONE);
         Roster next = new Roster(Membership.idAfter(0, 2), 2, Collections.nCopies(5, Digest.ZERO), 2, List.of());

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,13 +15,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.message.Certificate;
-import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
@@ -35,12 +31,16 @@ import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Identity;
 
 /** A message must not cost its receiver much more memory than what the receiver counts for it. */
 class InflatedMessagesTest {
     private static final int FIELDS = 500_000;
-    private static final ByteString VOTE =
-            MessageCodec.encode(TestReplica.voteMessage(2, SignedKind.WRITE, 0, 1, TestReplica.ONE));
+    private static final Batch ONE = Batch.of(List.of(ByteString.copyFromUtf8("one")));
+    private static final Identity VOTER = Identities.wellKnown("replica 0");
+    private static final Membership MEMBERSHIP = new Membership(Digest.ZERO, 0, List.of(VOTER.id()), Ed25519.fastest());
+    private static final ByteString VOTE = MessageCodec.encode(
+            new Message.VoteMessage(MEMBERSHIP.sign(0, VOTER, SignedKind.WRITE, new Slot(0, 0, 1), ONE.digest())));
 
     /** A decoded vote is a slice of its message, so it would keep the padding in memory. */
     @Test
@@ -62,10 +62,9 @@ class InflatedMessagesTest {
         TreeMap<Integer, ByteString> signatures = new TreeMap<>();
         IntStream.rangeClosed(0, GroupSize.MAX_REPLICAS)
                 .forEach(replicaId -> signatures.put(replicaId, ByteString.EMPTY));
-        Certificate padded =
-                new Certificate(SignedKind.ACCEPT, new Slot(0, 0, 1), TestReplica.ONE.digest(), signatures);
+        Certificate padded = new Certificate(SignedKind.ACCEPT, new Slot(0, 0, 1), ONE.digest(), signatures);
 
-        assertFalse(MessageCodec.decode(MessageCodec.encode(new Message.Decided(padded, TestReplica.ONE)))
+        assertFalse(MessageCodec.decode(MessageCodec.encode(new Message.Decided(padded, ONE)))
                 .isPresent());
     }
 

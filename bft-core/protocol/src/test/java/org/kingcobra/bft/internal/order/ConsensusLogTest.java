@@ -181,8 +181,8 @@ class ConsensusLogTest {
         ConsensusLog instances = new ConsensusLog(SETTINGS, Optional.empty());
         instances.at(1);
         instances.at(5);
-        isABug(() -> instances.stabilise(TestReplica.checkpoint(0, ONE.digest())));
-        instances.stabilise(TestReplica.checkpoint(4, ONE.digest()));
+        isABug(() -> instances.stabilize(TestReplica.checkpoint(0, ONE.digest())));
+        instances.stabilize(TestReplica.checkpoint(4, ONE.digest()));
         assertTrue(instances.find(1).isEmpty());
         assertTrue(instances.find(5).isPresent());
         assertEquals(1, instances.after(4).size());
@@ -190,7 +190,7 @@ class ConsensusLogTest {
         instances.restore(TestReplica.checkpoint(8, ONE.digest()));
         assertEquals(8, instances.executed());
         assertEquals(8, instances.delivered());
-        isABug(() -> instances.stabilise(TestReplica.checkpoint(4, ONE.digest())));
+        isABug(() -> instances.stabilize(TestReplica.checkpoint(4, ONE.digest())));
     }
 
     @Test

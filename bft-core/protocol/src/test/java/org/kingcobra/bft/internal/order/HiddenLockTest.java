@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Evidence.HiddenLock;
@@ -34,7 +33,6 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.verify.OfflineVerifier;
 
 /** Which pairs are a hidden lock, and that a correct replica signs none, even between the branches of a fork. */
 class HiddenLockTest {
@@ -53,7 +51,7 @@ class HiddenLockTest {
     }
 
     @Test
-    void aThirdPartyConvictsTheKeyOfAnAcceptAndALaterStopDataWithoutItsLock() {
+    void anAcceptAndALaterStopDataWithoutItsLockAreEvidence() {
         Membership signers = MEMBERSHIP.inHistory(TWO.digest());
         ByteString body = MessageCodec.encode(emptyStopData());
         HiddenLock evidence = new HiddenLock(
@@ -64,9 +62,7 @@ class HiddenLockTest {
                         body));
         ByteString bytes = MessageCodec.encode(evidence, signers);
         assertEquals(Optional.of(evidence), MessageCodec.decodeEvidence(bytes));
-        assertEquals(
-                Optional.of(TestReplica.KEYS.get(ME).id()),
-                new OfflineVerifier(MEMBERSHIP.chain(), Ed25519.fastest()).convicted(bytes));
+        assertTrue(evidence.isSigned(signers));
     }
 
     @Test

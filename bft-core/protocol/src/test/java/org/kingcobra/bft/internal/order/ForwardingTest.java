@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Incarnation;
@@ -85,7 +84,7 @@ class ForwardingTest {
     @Test
     void aFloodOfThrottledKeysLeavesEachSuspendedPartyOneRequest() {
         List<ClientId> keys = IntStream.range(0, 3)
-                .mapToObj(client -> Identities.wellKnown("client " + client).id())
+                .mapToObj(client -> TestKeys.named("client " + client).id())
                 .toList();
         TestReplica node = new TestReplica(2, Incarnation.first(4), SETTINGS, new TestReplica.Trust() {
             @Override

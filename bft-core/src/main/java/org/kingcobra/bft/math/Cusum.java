@@ -1,4 +1,4 @@
-package org.kingcobra.bft.model;
+package org.kingcobra.bft.math;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -40,7 +40,7 @@ public record Cusum(int up, int down, int thresholdBits) {
     }
 
     /**
-     * The test of the rate p0 against the rate p1. Both log-likelihood ratios are rounded down, which favours the
+     * The test of the rate p0 against the rate p1. Both log-likelihood ratios are rounded down, which favors the
      * subject.
      *
      * @param p0 the highest probability that an honest observation is bad

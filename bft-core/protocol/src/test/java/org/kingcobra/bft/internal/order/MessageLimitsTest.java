@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.order;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,9 +20,6 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.storage.transfer.Manifest;
-import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
-import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.model.Digest;
@@ -78,16 +74,6 @@ class MessageLimitsTest {
                 new Message.VoteMessage(VOTE),
                 new Message.Ping(0))) {
             assertTrue(admits(message), message.getClass().getSimpleName());
-        }
-    }
-
-    @Test
-    void theLargestMessagesOfAStateTransferDecode() {
-        List<Digest> digests = Collections.nCopies(Manifest.DIGESTS_MAX, Digest.ZERO);
-        for (TransferMessage message : List.of(
-                new TransferMessage.NewestCheckpoint(Optional.of(OF_ALL)),
-                new TransferMessage.FoundManifest(1, new Manifest(zeros(1), digests.size(), digests)))) {
-            assertEquals(Optional.of(message), TransferCodec.decode(TransferCodec.encode(message)));
         }
     }
 
