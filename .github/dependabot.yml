@@ -10,7 +10,7 @@ updates:
     ignore:
       # Releases set these versions.
       - dependency-name: org.kingcobra:*
-      # These are pinned on purpose: docs/decisions/0002-dependencies.md
+      # These are pinned on purpose: docs/internals/decisions/0002-dependencies.md
       - dependency-name: net.jqwik:*
       - dependency-name: com.google.protobuf:*
         update-types: [version-update:semver-major]

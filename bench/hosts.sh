@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs four replicas and their clients on hosts that are network namespaces (docs/how-to/test-across-distance.md).
+# Runs four replicas and their clients on hosts that are network namespaces (docs/internals/test-across-distance.md).
 #
 # usage: bench/hosts.sh faults  [--seconds 120] [--rtt-ms 80] [--mbit 20] [--seed 1] [--plant-stale-read]
 #        bench/hosts.sh measure [--seconds 120] [--rtt-ms 80] [--mbit 20] [--bytes 100] [--writers 1] [--warmup-seconds 30]

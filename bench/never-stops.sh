@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Changes everything about a group of real processes while a client mints coins (docs/how-to/reconfigure.md).
+# Changes everything about a group of real processes while a client mints coins (docs/how-to/change-a-group.md).
 # Fails if one operation fails, or if the final balance differs from the acknowledged operations.
 #
 # usage: bench/never-stops.sh [restart] [keys] [host] [grow]    (default: all four)

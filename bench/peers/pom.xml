@@ -9,7 +9,7 @@
     <artifactId>bench-peers</artifactId>
     <version>0.1.0</version>
     <name>KingCobra :: bench-peers</name>
-    <description>Groups of Apache Ratis and SOFAJRaft for the benchmark: docs/reference/benchmarks.md.</description>
+    <description>Groups of Apache Ratis and SOFAJRaft for the benchmark: docs/internals/benchmarks.md.</description>
 
     <properties>
         <maven.compiler.release>17</maven.compiler.release>

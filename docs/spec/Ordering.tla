@@ -1,7 +1,7 @@
 ------------------------------ MODULE Ordering ------------------------------
 (***************************************************************************)
 (* The core of the ordering protocol: votes, locks, leader change,         *)
-(* restarts.  See docs/explanation/protocol.md, sections 2, 3 and 11, whose argument   *)
+(* restarts.  See docs/internals/protocol.md, sections 2, 3 and 11, whose argument   *)
 (* for safety is checked here for small groups.                            *)
 (*                                                                         *)
 (* The network and F replicas are Byzantine.  Anything that a correct      *)

@@ -1,4 +1,4 @@
-// Checks KingCobra receipts with other people's COSE libraries (docs/how-to/verify-a-receipt.md).
+// Checks KingCobra receipts with other people's COSE libraries (docs/how-to/prove-and-audit.md).
 //   npm ci && node count-signers.mjs GROUP_ID KEY,KEY,... FILE...
 // The keys are those of all voting replicas, in hexadecimal. Take them from a source that you trust, not from the file.
 import { createHash, createPublicKey } from 'node:crypto'

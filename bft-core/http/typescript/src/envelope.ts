@@ -1,4 +1,4 @@
-// The bytes that a caller signs (docs/reference/relay.md).
+// The bytes that a caller signs (docs/internals/relay.md).
 import { type Bytes, concat, fromHex, hex, sha256, sized } from "./bytes.js";
 import { encode, record } from "./codec.js";
 

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.advice.SeedFlow.Edge;
 
 /**
- * The merit of members who cite each other, as one reader sees it from the reader's own seeds. docs/explanation/advice.md explains the method.
+ * The merit of members who cite each other, as one reader sees it from the reader's own seeds. docs/internals/advice.md explains the method.
  *
  * <ol>
  *   <li>A citation's capacity is its absolute rating, halved for each full half-life of its age, which is 30 days by default.

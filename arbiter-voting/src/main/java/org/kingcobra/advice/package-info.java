@@ -9,7 +9,7 @@
  *       children.
  * </ul>
  *
- * <p>The three classes can be used separately. Start with {@code docs/explanation/advice.md}, which explains their
+ * <p>The three classes can be used separately. Start with {@code docs/internals/advice.md}, which explains their
  * formulas. The code is deterministic: it uses no threads, clocks, randomness or I/O.
  */
 @NullMarked

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.advice.Merit.Citation;
 import org.kingcobra.advice.Merit.Score;
 
-/** The first 70 % of the ratings of the Bitcoin OTC market predict the signs of the rest. The figures are those of docs/explanation/advice.md. */
+/** The first 70 % of the ratings of the Bitcoin OTC market predict the signs of the rest. The figures are those of docs/internals/advice.md. */
 @Tag("full")
 class MeritOnRatingsTest {
     private static final List<String> SEEDS = List.of("35", "1", "7");

@@ -10,7 +10,7 @@ import org.kingcobra.bench.measure.InterleavedRuns;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Window;
 
-/** Measures fusions by one thread, in its own processor time, against the required rates of docs/reference/benchmarks.md. */
+/** Measures fusions by one thread, in its own processor time, against the required rates of docs/internals/benchmarks.md. */
 final class FuseSection {
     private static final int FUSIONS_BETWEEN_CHECKS = 256;
 

@@ -17,7 +17,7 @@ import org.kingcobra.bft.status.GroupStatus;
  * }
  * }</pre>
  *
- * <p>This class is thread-safe. See docs/how-to/run-a-group.md for setting up a group.
+ * <p>This class is thread-safe. See docs/how-to/deploy.md for setting up a group.
  */
 @API(status = API.Status.STABLE)
 public final class Clients {

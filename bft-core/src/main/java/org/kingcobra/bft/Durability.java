@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 
 /**
  * Controls when a replica's write-ahead log reaches the disk, and thereby which crashes its votes survive. See
- * docs/explanation/storage.md.
+ * docs/internals/storage.md.
  */
 @API(status = API.Status.STABLE)
 public enum Durability {

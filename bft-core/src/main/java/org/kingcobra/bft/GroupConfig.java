@@ -34,7 +34,7 @@ import org.kingcobra.bft.status.GroupStatus;
  * Identity alice = config.identity("alice"); // reads group/alice.p12
  * }</pre>
  *
- * <p>Instances are immutable and thread-safe. See docs/how-to/run-a-group.md.
+ * <p>Instances are immutable and thread-safe. See docs/how-to/deploy.md.
  *
  * @param genesis the public keys of the initial replicas, and a nonce. The nonce contains a hash of the group's
  *     resource limits (rules). The genesis never changes

@@ -430,7 +430,7 @@ public final class GroupOptions {
          * seconds.
          *
          * <p>Rotating the leader limits the harm of a slow or censoring leader to one term at a time. Each handover
-         * pauses the group for about four message delays (see docs/explanation/failover.md). A term lasts at least as
+         * pauses the group for about four message delays (see docs/internals/failover.md). A term lasts at least as
          * long as the leader timeout. Use the same value on all replicas. The {@code bftsmart} engine does not rotate
          * leaders.
          *

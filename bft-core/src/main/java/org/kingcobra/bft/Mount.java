@@ -88,7 +88,7 @@ public record Mount(
      *
      * <p>Once all voting replicas support a newer version of the service, they all switch to it at the same batch.
      * Until then, the code must behave exactly like the active version, which {@link StateMachine#setVersion} or
-     * {@code Definition.since} reports. See docs/how-to/upgrade.md.
+     * {@code Definition.since} reports. See docs/how-to/release-a-change.md.
      *
      * @param oldest the oldest supported version, inclusive
      * @param newest the newest supported version, inclusive
@@ -105,7 +105,7 @@ public record Mount(
      *
      * <p>Use it after a refactoring or a change of compiler, and never for a bug fix. Replicas that return, store or read
      * anything differently can split the group. An id is a hash of the code, so it covers no later change.
-     * See docs/how-to/upgrade.md.
+     * See docs/how-to/release-a-change.md.
      *
      * @param codeIds the ids from the replica's error message; ids of other code have no effect
      * @return a copy that declares these ids too

@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  * {@link Client#receipt(Request)}.
  *
  * <p>The proof file contains the request, the reply, the group's membership configurations, and COSE receipts (RFC
- * 9942) signed by a quorum of replicas. See docs/how-to/verify-a-receipt.md. A receipt is immutable and thread-safe if
+ * 9942) signed by a quorum of replicas. See docs/how-to/prove-and-audit.md. A receipt is immutable and thread-safe if
  * the answer's value is.
  *
  * @param <R> the type of the answer's value

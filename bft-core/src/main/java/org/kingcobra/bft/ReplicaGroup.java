@@ -202,7 +202,7 @@ public interface ReplicaGroup extends AutoCloseable {
      * has no effect.
      *
      * <p>A persistent group first takes a checkpoint, which requires ordering up to 256 small batches. The next start
-     * then replays no commands, so you can deploy changed handlers (see docs/how-to/ship-a-change.md). If a replica is
+     * then replays no commands, so you can deploy changed handlers (see docs/how-to/release-a-change.md). If a replica is
      * down, the group logs a warning and stops without the checkpoint.
      */
     @Override

@@ -182,7 +182,7 @@ public final class ReplicaOptions {
      *
      * <p>In a group run by several organizations (parties), the default location of the batch archive is the subfolder
      * {@code history} of the data folder. Other groups keep no archive by default. See
-     * docs/how-to/audit-the-history.md.
+     * docs/how-to/prove-and-audit.md.
      *
      * @param newHistory the history folder
      * @return a copy with the new value

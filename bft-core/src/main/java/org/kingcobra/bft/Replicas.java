@@ -96,7 +96,7 @@ public final class Replicas {
     /**
      * Starts one replica of a networked group. This method returns as soon as the replica listens on its port; use
      * {@link ReplicaServer#awaitReady} to wait for its peers. It requires {@code io.netty:netty-handler} 4.1 or 4.2.
-     * See docs/how-to/run-a-group.md.
+     * See docs/how-to/deploy.md.
      *
      * @param config the description of the group
      * @param id the id of this replica in the group

@@ -10,7 +10,7 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 /** The application's properties or beans do not let KingCobra start. {@link SetupFailureAnalyzer} prints it without a stack trace. */
 final class SetupException extends RuntimeException {
     /** An error that points to this page is about the release, so no property would fix it. */
-    private static final String RELEASE_GUIDE = "docs/how-to/ship-a-change.md";
+    private static final String RELEASE_GUIDE = "docs/how-to/release-a-change.md";
 
     private final String problem;
     private final String action;

@@ -10,7 +10,7 @@ import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * A command of the group's authority that waits for more approvals (docs/explanation/reconfiguration.md).
+ * A command of the group's authority that waits for more approvals (docs/internals/reconfiguration.md).
  *
  * @param number counts the group's proposals, from 1
  * @param configuration the one in which it was opened. A proposed change of the group ends with it

@@ -4,7 +4,7 @@ import com.google.common.primitives.Bytes;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * The checks that precede every provider's own (docs/explanation/protocol.md, rule 3): S below the group order, R and A canonical
+ * The checks that precede every provider's own (docs/internals/protocol.md, rule 3): S below the group order, R and A canonical
  * encodings of points, A of prime order. Pure arithmetic on the bytes.
  */
 final class SignatureRule {

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /**
  * Marks a field, enum constant or type that a later version of a service adds, for schema evolution. During a rolling
  * upgrade, old and new replicas must behave identically. New replicas therefore hide the addition until the group
- * activates its version. See docs/how-to/upgrade.md.
+ * activates its version. See docs/how-to/release-a-change.md.
  *
  * <pre>{@code
  * record Account(String owner, long balance, @Since(2) Optional<String> email) {}

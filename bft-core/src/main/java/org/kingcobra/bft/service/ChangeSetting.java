@@ -27,10 +27,10 @@ public record ChangeSetting(String name, String value) {
     /** The group's own setting: the MiB that all services may store together. It can only grow. */
     public static final String STORED_MEBIBYTES_MAX = "storedMebibytesMax";
 
-    /** The group's own setting: how its parties divide the storage, such as {@code acme:3,bolt:1}. See docs/reference/shares.md. */
+    /** The group's own setting: how its parties divide the storage, such as {@code acme:3,bolt:1}. See docs/explanation/parties.md. */
     public static final String STORAGE_WEIGHTS = "storageWeights";
 
-    /** The group's own setting: the Java feature release of its replicas, such as 17. See docs/how-to/upgrade-java.md. */
+    /** The group's own setting: the Java feature release of its replicas, such as 17. See docs/how-to/release-a-change.md. */
     public static final String JAVA_RELEASE = "javaRelease";
 
     /** Follows the service's name in the name of this command. */

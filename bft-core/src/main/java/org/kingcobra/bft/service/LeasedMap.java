@@ -16,7 +16,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  * A map whose entries clients hold on lease, such as topics or queues. Each entry has an owner, their number is bounded,
  * and an unused one expires. {@link Definition#leasedMap} makes it. The idle time counts as a delay of {@link Invocation#afterRunningTime} does.
  *
- * <p>Each party has a fixed share of the places, and each customer a fixed part of that (docs/reference/shares.md). A lease within a
+ * <p>Each party has a fixed share of the places, and each customer a fixed part of that (docs/explanation/parties.md). A lease within a
  * share is displaced only after its owner is revoked. The following rules are for the keys that a group serves without a permit.
  *
  * <p>When all leases are taken, a newcomer displaces a lease whose owner has less {@linkplain StakeRegistry stake} per lease than the newcomer

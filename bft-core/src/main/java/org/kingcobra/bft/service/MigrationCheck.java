@@ -62,7 +62,7 @@ final class MigrationCheck {
                     "the migration of the map %s in version %s cannot convert the copies of %s in %s, so they would keep"
                             + " their old values. Instead of migrating, add a field with @Since(%s), and use the old field"
                             + " where the new one is empty. Another map can have its own migration. Only if the old values"
-                            + " remain correct in a place, name it in keepOldValues. See docs/how-to/upgrade.md",
+                            + " remain correct in a place, name it in keepOldValues. See docs/how-to/release-a-change.md",
                     migration.map(),
                     version,
                     String.join(" and ", records),

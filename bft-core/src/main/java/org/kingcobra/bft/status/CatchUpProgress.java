@@ -3,7 +3,7 @@ package org.kingcobra.bft.status;
 import java.util.Locale;
 
 /**
- * How far a replica has come in one stage of catching up with its peers (docs/explanation/state-transfer.md).
+ * How far a replica has come in one stage of catching up with its peers (docs/internals/state-transfer.md).
  *
  * @param done the bytes that it has fetched, or in {@link Stage#REPLAY} its last executed batch
  * @param total an estimate of all bytes that it must fetch, or 0 if there is none yet. In {@link Stage#REPLAY} it is the

@@ -3,7 +3,7 @@ package org.kingcobra.bft.status;
 import java.util.List;
 
 /**
- * How much of the group's resources one party uses (docs/reference/shares.md).
+ * How much of the group's resources one party uses (docs/explanation/parties.md).
  *
  * @param clients its clients, revoked ones included
  * @param storedBytes its permits, and its entries, timers and request ids in all services

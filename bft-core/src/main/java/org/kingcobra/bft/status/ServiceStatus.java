@@ -3,7 +3,7 @@ package org.kingcobra.bft.status;
 import java.util.List;
 
 /**
- * One mounted service as one replica sees it (docs/how-to/upgrade.md).
+ * One mounted service as one replica sees it (docs/how-to/release-a-change.md).
  *
  * @param oldestVersion the oldest version that this replica's code can run
  * @param newestVersion the newest one

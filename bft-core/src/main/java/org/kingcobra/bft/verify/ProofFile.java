@@ -18,7 +18,7 @@ import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.ReplicaFault;
 
 /**
- * The one file format of receipts and of proofs against replicas, which {@code kingcobra verify} reads. docs/reference/formats.md
+ * The one file format of receipts and of proofs against replicas, which {@code kingcobra verify} reads. docs/internals/formats.md
  * has the layout. Trust nothing in a file before {@link #verify} has accepted it.
  *
  * <pre>{@code

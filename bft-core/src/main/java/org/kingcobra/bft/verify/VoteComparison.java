@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Compares the records of one history in several folders (docs/explanation/evidence.md). Any record may be forged.
+ * Compares the records of one history in several folders (docs/internals/evidence.md). Any record may be forged.
  *
  * <p>Rings hold too many signatures to verify or to keep them all. So it sees all records three times: to
  * {@link #index} where they disagree, to {@link #findFork find the first fork} among those slots, and to

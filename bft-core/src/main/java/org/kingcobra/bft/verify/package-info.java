@@ -12,7 +12,7 @@
  * </ul>
  *
  * <p>The checks are designed for untrusted input, and require no connection to the group. See
- * {@code docs/how-to/verify-a-receipt.md}.
+ * {@code docs/how-to/prove-and-audit.md}.
  */
 @NullMarked
 package org.kingcobra.bft.verify;

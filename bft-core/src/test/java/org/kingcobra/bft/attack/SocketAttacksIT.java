@@ -57,7 +57,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.ReplicaFault;
 
-/** Attacks on one group over TLS (docs/reference/attacks.md). After each, all four replicas must hold the honest history. */
+/** Attacks on one group over TLS (docs/internals/attacks.md). After each, all four replicas must hold the honest history. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SocketAttacksIT {
     private final Set<Integer> stolenIds = new TreeSet<>();

@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.model.Identity;
 
-/** An independent COSE library builds the layout of docs/reference/formats.md, and gets our bytes. */
+/** An independent COSE library builds the layout of docs/internals/formats.md, and gets our bytes. */
 class CoseBytesTest {
     private static final Identity SIGNER = Replies.REPLICAS.get(1);
 

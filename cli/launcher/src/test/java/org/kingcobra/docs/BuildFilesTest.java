@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The build files of the example project, which the profile {@code platforms} builds with Maven and Gradle. */
 class BuildFilesTest {
-    private static final Path PAGE = Path.of("../../docs/how-to/add-to-your-build.md");
+    private static final Path PAGE = Path.of("../../docs/how-to/set-up-a-project.md");
     private static final Path PROJECT = Path.of("../../docs/examples/project");
 
     @ParameterizedTest

@@ -40,9 +40,9 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.UnreliableNetwork;
 import org.kingcobra.testing.ShareOfTries;
 
-/** The code of docs/how-to/do-bulk-work.md. */
+/** The code of docs/how-to/use-timers.md. */
 class BulkWorkTest {
-    private static final String PAGE = "docs/how-to/do-bulk-work.md";
+    private static final String PAGE = "docs/how-to/use-timers.md";
 
     // guide
     static final int CHUNK_ROWS = 1_000;

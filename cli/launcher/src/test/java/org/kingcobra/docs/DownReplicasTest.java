@@ -20,7 +20,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
-/** A group keeps working with as many replicas down as {@code docs/explanation/threat-model.md} allows. */
+/** A group keeps working with as many replicas down as {@code docs/reference/guarantees.md} allows. */
 @Tag("full")
 class DownReplicasTest {
     private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\| \\d+ \\| (\\d+) \\| (\\d+) \\|");
@@ -34,7 +34,7 @@ class DownReplicasTest {
 
     private static NavigableMap<Integer, Down> table() throws IOException {
         TreeMap<Integer, Down> rows = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("../../docs/explanation/threat-model.md"))) {
+        for (String line : Files.readAllLines(Path.of("../../docs/reference/guarantees.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 rows.put(

@@ -97,7 +97,7 @@ class SimulationTest {
         List<String> source =
                 Files.readAllLines(module.resolve("src/test/java/org/kingcobra/docs/SimulationTest.java"));
         List<String> behind = guide.subList(guide.indexOf("## Test a state machine"), guide.size());
-        List<String> reference = Files.readAllLines(module.resolve("../../docs/reference/invariants-and-faults.md"));
+        List<String> reference = Files.readAllLines(module.resolve("../../docs/internals/invariants-and-faults.md"));
         List<String> afterwards =
                 reference.subList(reference.indexOf("## Generate faults with jqwik"), reference.size());
         assertEquals(tested(source, "simulation"), shown(behind));

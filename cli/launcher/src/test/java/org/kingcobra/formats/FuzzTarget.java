@@ -223,7 +223,7 @@ public enum FuzzTarget {
         return isComplete;
     }
 
-    /** The file's first frame with another payload (docs/reference/formats.md). */
+    /** The file's first frame with another payload (docs/internals/formats.md). */
     private static ByteString reframed(ByteString file, ByteString payload) {
         ByteBuffer header = ByteBuffer.wrap(file.substring(0, 29).toByteArray()).putInt(9, payload.size());
         CRC32C checksum = new CRC32C();

@@ -57,7 +57,7 @@ import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.Programs;
 
-/** Four processes move from Java 17 to 25, as docs/how-to/upgrade-java.md describes. */
+/** Four processes move from Java 17 to 25, as docs/how-to/release-a-change.md describes. */
 @Tag("nightly") // It starts about twenty JVMs.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class JavaUpgradeIT {

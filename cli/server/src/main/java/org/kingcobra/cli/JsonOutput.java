@@ -34,7 +34,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * <p>A record's components keep their names and their order. One that is null is left out, and an empty {@link Optional}
  * is written as null. Keys and digests are hexadecimal, and a {@link ByteString} is Base64. The record of a command's
- * {@code --json} begins with {@code schema} and {@code version} (docs/reference/command-output.md).
+ * {@code --json} begins with {@code schema} and {@code version} (docs/reference/client-commands.md).
  */
 public final class JsonOutput {
     /** Text that is JSON already. */

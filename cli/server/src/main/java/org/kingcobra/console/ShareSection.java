@@ -73,7 +73,7 @@ public record ShareSection(List<ShareForecast> shares, boolean hasLedger) {
         return "A full share refuses new " + (hasLedger ? "payments and other data" : "data")
                 + ". With 'kingcobra govern set', raise storedMebibytesMax"
                 + (isOfParty ? " or the party's weight in storageWeights" : "")
-                + (hasLedger ? ", or shorten paymentRetention" : "") + ". See docs/how-to/raise-limits.md.";
+                + (hasLedger ? ", or shorten paymentRetention" : "") + ". See docs/how-to/change-a-group.md.";
     }
 
     private static String outlook(ShareForecast share) {

@@ -4,7 +4,7 @@ import com.google.common.base.Ascii;
 
 /**
  * The safety and liveness properties that the simulator checks. Each {@link Violation} refers to one of them.
- * The page docs/reference/invariants-and-faults.md describes them in detail.
+ * The page docs/internals/invariants-and-faults.md describes them in detail.
  */
 public enum InvariantId {
     NO_LIBRARY_BUG("no bug in the library stops a replica"),

@@ -32,7 +32,7 @@ public record Violation(
 
     /** Reports an incompatible release, with the message that explains why it refuses to run. */
     public static Violation ofIncompatibleRelease(long atMicros, int node, long sequence, @Nullable String refusal) {
-        String advice = "Put each change of a service under a new version: see docs/how-to/upgrade.md.";
+        String advice = "Put each change of a service under a new version: see docs/how-to/release-a-change.md.";
         return new Violation(
                 RELEASE_IS_COMPATIBLE,
                 atMicros,

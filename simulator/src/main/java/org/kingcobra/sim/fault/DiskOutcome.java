@@ -39,7 +39,7 @@ public enum DiskOutcome {
         this.memory = memory;
     }
 
-    /** Whether the replica may have lost votes, so that it counts against f (docs/explanation/protocol.md, rules 10 and 11). */
+    /** Whether the replica may have lost votes, so that it counts against f (docs/internals/protocol.md, rules 10 and 11). */
     public boolean forgetsVotes() {
         return memory != Memory.WHOLE;
     }

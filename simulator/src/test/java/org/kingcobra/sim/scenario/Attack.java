@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The attacks of {@code docs/reference/attacks.md} that a scenario plays. */
+/** The attacks of {@code docs/internals/attacks.md} that a scenario plays. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @interface Attack {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/reference/attacks.md} says of each attack where it is played, and it is played there. */
+/** {@code docs/internals/attacks.md} says of each attack where it is played, and it is played there. */
 class AttackTableTest {
     private static final Pattern ROW = Pattern.compile("^\\| ([ESL]\\d+) \\|.*\\| (.*) \\|$");
     private static final Pattern SCENARIO = Pattern.compile("`(\\w+ScenariosTest#\\w+)`");
@@ -58,7 +58,7 @@ class AttackTableTest {
 
     @Test
     void everyAttackHasARowOverTlsAndItsTestsExist() throws IOException {
-        String page = Files.readString(Path.of("..", "docs/reference/attacks.md"));
+        String page = Files.readString(Path.of("..", "docs/internals/attacks.md"));
         String tests =
                 Files.readString(Path.of("../bft-core/src/test/java/org/kingcobra/bft/attack/SocketAttacksIT.java"));
         Set<String> missing = new TreeSet<>(table().keySet());
@@ -78,7 +78,7 @@ class AttackTableTest {
 
     private static Map<String, String> table() throws IOException {
         TreeMap<String, String> rows = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("..", "docs/reference/attacks.md"))) {
+        for (String line : Files.readAllLines(Path.of("..", "docs/internals/attacks.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 rows.put(row.group(1), row.group(2));

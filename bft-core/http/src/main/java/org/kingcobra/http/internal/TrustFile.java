@@ -13,7 +13,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 
-/** All that a caller must know from another source than its gateway, as JSON (docs/reference/relay.md). */
+/** All that a caller must know from another source than its gateway, as JSON (docs/internals/relay.md). */
 public final class TrustFile {
     private TrustFile() {}
 

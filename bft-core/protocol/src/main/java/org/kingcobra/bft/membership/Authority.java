@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.ClientId;
 
 /**
  * The keys that govern a group: a command takes effect when {@code threshold} of them have approved it
- * (docs/explanation/reconfiguration.md).
+ * (docs/internals/reconfiguration.md).
  *
  * @param keys 1 to {@value #KEYS_MAX} different public keys; they are kept in ascending order
  * @param threshold from 1 to the number of keys

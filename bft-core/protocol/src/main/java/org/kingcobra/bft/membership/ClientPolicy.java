@@ -1,7 +1,7 @@
 package org.kingcobra.bft.membership;
 
 /**
- * The rule for the clients that a group serves (docs/explanation/reconfiguration.md). It always serves its authority, its replicas
+ * The rule for the clients that a group serves (docs/internals/reconfiguration.md). It always serves its authority, its replicas
  * and the clients on its list.
  */
 public enum ClientPolicy {

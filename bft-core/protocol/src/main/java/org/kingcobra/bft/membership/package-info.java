@@ -8,7 +8,7 @@
  * the initial configuration can therefore verify the current one, even if it comes from an untrusted source.
  *
  * <p>Configurations and chains are immutable. To change a running group, use
- * {@code GroupAuthority}. See {@code docs/explanation/reconfiguration.md}.
+ * {@code GroupAuthority}. See {@code docs/internals/reconfiguration.md}.
  */
 @NullMarked
 package org.kingcobra.bft.membership;

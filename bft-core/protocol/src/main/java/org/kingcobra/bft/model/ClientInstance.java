@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One running client of an identity. Each instance has its own operation numbers and floor, so several processes can
- * use one key at the same time (docs/explanation/clients.md, "Instances").
+ * use one key at the same time (docs/internals/clients.md, "Instances").
  *
  * @param id 64 bits that the client chooses at random when it starts. Replicas use 0
  */

@@ -25,13 +25,13 @@ public final class Limits {
     /** The group judges signed replies of this many of its newest batches. */
     public static final int JUDGED_BATCHES = 1 << 14;
 
-    /** How far the deadline of an envelope may lie ahead of agreed time: ten minutes (docs/explanation/clients.md). */
+    /** How far the deadline of an envelope may lie ahead of agreed time: ten minutes (docs/internals/clients.md). */
     public static final long ENVELOPE_LIFETIME_MICROS = 600_000_000;
 
     /** The most operations in one envelope. */
     public static final int ENVELOPE_OPERATIONS_MAX = 8_192;
 
-    /** How far a client's operation numbers may exceed its floor (docs/explanation/protocol.md, rule 16). */
+    /** How far a client's operation numbers may exceed its floor (docs/internals/protocol.md, rule 16). */
     public static final int WINDOW_OPERATIONS = 1 << 14;
 
     /** The most instances of one key that a replica serves at the same time. */

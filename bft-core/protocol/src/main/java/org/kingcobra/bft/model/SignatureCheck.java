@@ -3,7 +3,7 @@ package org.kingcobra.bft.model;
 import com.google.protobuf.ByteString;
 
 /**
- * A check of signatures, as a pure function. {@code Ed25519} is the real one (docs/explanation/protocol.md, rule 3). A simulation
+ * A check of signatures, as a pure function. {@code Ed25519} is the real one (docs/internals/protocol.md, rule 3). A simulation
  * may use a faster scheme that none of its actors can forge.
  */
 @FunctionalInterface

@@ -13,12 +13,12 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * The group's clock as a replicated value (docs/explanation/protocol.md, rule 12). It holds each voter's latest reading, and the
+ * The group's clock as a replicated value (docs/internals/protocol.md, rule 12). It holds each voter's latest reading, and the
  * time that at least one correct replica has reached. That time never goes back, and f replicas cannot push it ahead of
  * every correct clock. A new reading replaces its replica's previous one, even if it is earlier, so a corrected clock
  * counts again.
  *
- * <p>It also sums the outages, in which nobody could send a command (docs/explanation/time.md). A step of agreed time is an
+ * <p>It also sums the outages, in which nobody could send a command (docs/how-to/use-timers.md). A step of agreed time is an
  * outage in two cases:
  *
  * <ul>

@@ -7,7 +7,7 @@
  * proposed batch may be ordered.
  *
  * <p>All correct replicas must compute identical bytes, so the code uses no threads, local clocks or files. Comments
- * cite the rule numbers of {@code docs/explanation/protocol.md}. This package is internal and may change in any
+ * cite the rule numbers of {@code docs/internals/protocol.md}. This package is internal and may change in any
  * release.
  */
 @NullMarked

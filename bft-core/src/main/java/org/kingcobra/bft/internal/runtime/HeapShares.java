@@ -28,7 +28,7 @@ public record HeapShares(long heapBytes, int replicas) {
         void check(ByteString payload) {
             checkArgument(
                     payload.size() <= bytes,
-                    "expected a payload of at most %s bytes, got %s (docs/how-to/do-bulk-work.md shows how to split it): %s",
+                    "expected a payload of at most %s bytes, got %s (docs/how-to/use-timers.md shows how to split it): %s",
                     bytes,
                     payload.size(),
                     reason);

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets every running replica submit readings of its clock, as its own client (docs/explanation/protocol.md, rule 12).
+ * Lets every running replica submit readings of its clock, as its own client (docs/internals/protocol.md, rule 12).
  * The {@link ClockSchedule} says when, and the {@link ClockVerdict} says what to report.
  */
 public final class ReplicaClocks {

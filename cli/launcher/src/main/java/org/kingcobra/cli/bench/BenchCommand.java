@@ -47,7 +47,7 @@ import picocli.CommandLine.ParameterException;
             "  kingcobra bench --only application",
             "",
             "Standard output is a summary and a table, or one JSON object. docs/how-to/measure.md"
-                    + " describes the procedure, and docs/reference/benchmarks.md explains each row.",
+                    + " describes the procedure, and docs/internals/benchmarks.md explains each row.",
             "",
             "Exit status: 0 on success, 1 if no operation succeeded, 2 for invalid usage, 3 if a group" + " fails."
         })

@@ -134,7 +134,7 @@ final class BenchPage {
     private static HtmlReport.Section table(Report report) {
         return new HtmlReport.Section(
                 "All rows",
-                "The median, the least and the greatest rate of the windows. docs/reference/benchmarks.md explains each row.",
+                "The median, the least and the greatest rate of the windows. docs/internals/benchmarks.md explains each row.",
                 Map.of(),
                 List.of("row", "a second", "least", "greatest", "p50 ms", "p99 ms"),
                 report.rows().stream().map(BenchPage::cells).toList());

@@ -34,7 +34,7 @@ import picocli.CommandLine.ParameterException;
                 + " then kills them, freezes them or deletes their data at random.",
         footer = {
             "",
-            "docs/reference/benchmarks.md explains each figure.",
+            "docs/internals/benchmarks.md explains each figure.",
             "",
             "Exit status: 0 on success, 1 if an operation was lost or executed twice,",
             "2 for invalid usage, 3 if an operation fails or a replica does not recover."

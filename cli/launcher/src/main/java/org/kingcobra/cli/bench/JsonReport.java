@@ -14,7 +14,7 @@ import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;
 import org.kingcobra.cli.JsonOutput;
 
-/** The report as one JSON object. docs/reference/benchmarks.md lists its fields. */
+/** The report as one JSON object. docs/internals/benchmarks.md lists its fields. */
 final class JsonReport {
     static final String SCHEMA = "kingcobra.bench";
     static final int VERSION = 1;

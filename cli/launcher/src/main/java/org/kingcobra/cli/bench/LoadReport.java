@@ -29,7 +29,7 @@ import org.kingcobra.cli.TextColumns;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.picture.HtmlReport;
 
-/** The result of a {@link LoadRun}. Its components are the fields of the JSON (docs/reference/benchmarks.md). */
+/** The result of a {@link LoadRun}. Its components are the fields of the JSON (docs/internals/benchmarks.md). */
 record LoadReport(
         String schema,
         int version,

@@ -36,7 +36,7 @@ final class SimReplayCommand extends Subcommand {
     @Option(
             names = "--bug",
             paramLabel = "NAME",
-            description = "plant this bug first; docs/reference/planted-bugs.md lists them")
+            description = "plant this bug first; docs/internals/planted-bugs.md lists them")
     private @Nullable String bug;
 
     @Override

@@ -35,7 +35,7 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.server.KingCobra;
 
-/** Four processes get a release whose service has a further command and a further collection (docs/how-to/upgrade.md). */
+/** Four processes get a release whose service has a further command and a further collection (docs/how-to/release-a-change.md). */
 public class RollingUpgradeIT {
     private static final int TAG = 100;
     private static final Duration WAIT = Duration.ofMinutes(2);

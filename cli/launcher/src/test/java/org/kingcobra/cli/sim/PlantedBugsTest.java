@@ -44,7 +44,7 @@ class PlantedBugsTest {
     private static final String STORED = "simulator/workloads/src/main/resources/planted/schedules.txt";
     private static final String RENEW = "./kingcobra sim planted --no-shrink --renew " + STORED + " --bug ";
     private static final Path RENEWED = Path.of("../..", "target/nightly/schedules.txt");
-    private static final Path PAGE = Path.of("../..", "docs/reference/planted-bugs.md");
+    private static final Path PAGE = Path.of("../..", "docs/internals/planted-bugs.md");
     private static final String TABLE_HEAD = "| bug | defect | in |\n|---|---|---|\n";
     private static final long SEED = Long.getLong("kingcobra.seed", 2);
     private static final int SCHEDULES_MAX = 20_000;

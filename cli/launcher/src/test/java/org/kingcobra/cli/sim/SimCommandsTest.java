@@ -212,7 +212,7 @@ class SimCommandsTest {
 
     @Test
     void theDocumentationNamesAllThatAReplayStringMayHold() throws IOException {
-        String text = Files.readString(Path.of("../..", "docs/reference/invariants-and-faults.md"));
+        String text = Files.readString(Path.of("../..", "docs/internals/invariants-and-faults.md"));
         Stream.of(
                         Behavior.values(),
                         ClientFaultKind.values(),

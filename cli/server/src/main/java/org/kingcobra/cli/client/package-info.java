@@ -6,7 +6,7 @@
  * {@code TextClient}, which executes all of them, and is blocking and thread-safe. {@link VerifyCommand} checks
  * receipts (signed answers), and {@link ArbiterCommand} runs an arbiter for the court, the dispute resolution service.
  *
- * <p>See {@code docs/how-to/use-the-gateway.md}. This package is not a library API.
+ * <p>See {@code docs/how-to/call-over-http.md}. This package is not a library API.
  */
 @NullMarked
 package org.kingcobra.cli.client;

@@ -137,7 +137,7 @@ final class StatusAdvice {
                 .filter(report -> report.historyMissingBatches() > 0)
                 .ifPresent(report -> hints.add("replica " + member.id() + ": batches missing from its history: "
                         + report.historyMissingBatches()
-                        + ". It asks its peers for them. If this persists, see docs/how-to/audit-the-history.md."));
+                        + ". It asks its peers for them. If this persists, see docs/how-to/prove-and-audit.md."));
     }
 
     /** Whether something is wrong now. */

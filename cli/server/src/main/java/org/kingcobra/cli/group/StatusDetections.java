@@ -20,7 +20,7 @@ import org.kingcobra.console.ServiceWarning;
 final class StatusDetections {
     private static final int NAMES_SHOWN = 5;
 
-    /** One entry of {@code --json} (docs/reference/command-output.md). */
+    /** One entry of {@code --json} (docs/reference/client-commands.md). */
     record Detection(String kind, String subject, String name, String evidence, String reason) {}
 
     private final List<Detection> detections = new ArrayList<>();

@@ -95,7 +95,7 @@ final class StorageLines {
                 if (median.percent() >= SERVICE_PERCENT && median.capacityBytes() < forecastBytes) {
                     advice.add(name + ": " + median.percent()
                             + " % full, and a single client can use only about half of the capacity. See"
-                            + " docs/explanation/state-on-disk.md.");
+                            + " docs/explanation/performance.md.");
                 }
             }
         });

@@ -28,7 +28,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.testing.LoopbackGroup;
 
-/** Follows docs/how-to/upgrade.md, and forgets the version. */
+/** Follows docs/how-to/release-a-change.md, and forgets the version. */
 class RollingReleaseTest {
     public record Pay(long amount) implements Command<Long> {}
 

@@ -34,7 +34,7 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.testing.LoopbackGroup;
 
-/** Follows docs/how-to/repair-a-split.md. */
+/** Follows docs/how-to/recover.md. */
 class SplitRepairIT {
     private static final Identity ALICE = Identities.wellKnown("alice");
 

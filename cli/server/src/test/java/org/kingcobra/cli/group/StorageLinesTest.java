@@ -37,7 +37,7 @@ class StorageLinesTest {
                         "stored: orders 50 % of 8 GiB",
                         "disks: replica 3 90 % of 10 GiB",
                         "replica 3: its disk is 90 % full. Enlarge it.",
-                        "orders: 50 % full, and a single client can use only about half of the capacity. See docs/explanation/state-on-disk.md."),
+                        "orders: 50 % full, and a single client can use only about half of the capacity. See docs/explanation/performance.md."),
                 StorageLines.of(reports, id -> id < 4, /* isForecast= */ false));
     }
 

@@ -150,7 +150,7 @@ class RunningGroupIT {
 
     private void runTheClient() throws IOException {
         List<MatchResult> steps = Pattern.compile("\\$ kingcobra (.*)\n(.*\n)")
-                .matcher(Files.readString(DOCS.resolve("how-to/use-the-gateway.md")))
+                .matcher(Files.readString(DOCS.resolve("how-to/call-over-http.md")))
                 .results()
                 .toList();
         assertEquals(4, steps.size());

@@ -50,7 +50,7 @@ import picocli.CommandLine.Option;
             "The table has the columns rater,ratee,rating,time. A rating is a number from -10 to 10.",
             "The newest rating of a pair counts, and it loses half of its weight after each full half-life.",
             "Merit is (trust + 1) / (trust + blame + 2), so 0.5 means that there is no evidence either"
-                    + " way. See docs/explanation/advice.md.",
+                    + " way. See docs/internals/advice.md.",
             "",
             "Exit status: 0 on success, 2 for invalid usage or a malformed row."
         })

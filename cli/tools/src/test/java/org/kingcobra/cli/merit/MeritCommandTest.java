@@ -37,7 +37,7 @@ class MeritCommandTest {
 
     @Test
     void thePageOnAdviceShowsTheOutputOfItsExample() throws IOException {
-        String page = Files.readString(Path.of("../../docs/explanation/advice.md"));
+        String page = Files.readString(Path.of("../../docs/internals/advice.md"));
         for (CommandRun run : List.of(merit(EXAMPLE, "ann"), merit(EXAMPLE, "ann", "--explain", "mallory"))) {
             assertEquals(ExitCode.OK, run.status(), run.err());
             assertTrue(page.contains(run.out()), run.out());

@@ -101,7 +101,7 @@ final class VoteFaults {
     }
 
     /**
-     * Sends some peers votes with an invalid signature. All replicas judge a signature by one rule (docs/explanation/protocol.md,
+     * Sends some peers votes with an invalid signature. All replicas judge a signature by one rule (docs/internals/protocol.md,
      * rule 3), which {@code SignatureRuleTest} of bft-core tests.
      */
     static final class OddSignatures implements Misbehavior {

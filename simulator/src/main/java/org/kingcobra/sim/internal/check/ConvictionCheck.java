@@ -29,7 +29,7 @@ import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * Checks {@code no-false-conviction}: the replicated record convicts no honest replica (docs/explanation/protocol.md,
+ * Checks {@code no-false-conviction}: the replicated record convicts no honest replica (docs/internals/protocol.md,
  * rules 20 and 21). Only convicted voters are skipped as leaders, and at most f. Standbys replace only convicted
  * voters, and at most f.
  */

@@ -20,7 +20,7 @@ public record FaultFreePeriod(long untilMicros, long linkMicros, long stepNanos,
     /** PROPOSE, WRITE and ACCEPT. */
     private static final int PHASES = 3;
 
-    /** The protocol promises that a batch works no longer (docs/explanation/admission.md). A longer one excuses nothing. */
+    /** The protocol promises that a batch works no longer (docs/internals/admission.md). A longer one excuses nothing. */
     private static final long BATCH_WORK_MICROS_MAX = 48_000;
 
     /** Frames, signatures, syncs and a preempted thread, for one batch. */

@@ -34,7 +34,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * Checks {@code no-needless-leader-change}: a correct leader is replaced only when it was late
- * (docs/explanation/protocol.md, section 8). A replica that sends SUSPECT of its own accord has waited a leader timeout
+ * (docs/internals/protocol.md, section 8). A replica that sends SUSPECT of its own accord has waited a leader timeout
  * by its own clock. It has waited for a received envelope, a sequence on which it voted, the end of a membership, or
  * the start of the regency. It acts of its own accord unless f+1 others, or the leader, have asked before.
  *

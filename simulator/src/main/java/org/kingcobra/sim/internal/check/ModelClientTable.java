@@ -25,7 +25,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.OperationId;
 
 /**
- * A second, naive implementation of the rules for operation numbers (docs/explanation/protocol.md, rule 16). It keeps one entry for
+ * A second, naive implementation of the rules for operation numbers (docs/internals/protocol.md, rule 16). It keeps one entry for
  * each operation for ever. It tracks which clients have an entry in the table, because that decides which numbers have
  * expired.
  */

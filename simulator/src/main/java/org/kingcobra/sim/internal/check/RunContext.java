@@ -93,7 +93,7 @@ public record RunContext(
         return (voters(slot).size() + faultyMax(slot)) / 2 + 1;
     }
 
-    /** L: how far the log reaches beyond the stable checkpoint at least (docs/explanation/protocol.md, rule 6). */
+    /** L: how far the log reaches beyond the stable checkpoint at least (docs/internals/protocol.md, rule 6). */
     long openMin() {
         return 2L * settings.checkpointInterval() + settings.window();
     }

@@ -34,7 +34,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * Checks {@code votes-are-kept}: an honest replica never signs a vote that contradicts an earlier one, in any run of
- * its incarnation. The argument for safety (docs/explanation/protocol.md, section 11) rests on this alone. A violation
+ * its incarnation. The argument for safety (docs/internals/protocol.md, section 11) rests on this alone. A violation
  * is found when it happens, even if it does no harm in the run.
  */
 final class VoteSafetyCheck implements Check {

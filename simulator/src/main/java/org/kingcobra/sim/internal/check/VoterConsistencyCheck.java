@@ -25,7 +25,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * Checks {@code voters-are-consistent}: all voters decide two things alike, however far they have executed
- * (docs/explanation/protocol.md, sections 2 and 6). A batch has one verdict at a sequence, and a membership that was
+ * (docs/internals/protocol.md, sections 2 and 6). A batch has one verdict at a sequence, and a membership that was
  * ordered at s decides from s+W on. An error here seldom does harm in the same run, so the rule itself is checked.
  */
 final class VoterConsistencyCheck implements Check {

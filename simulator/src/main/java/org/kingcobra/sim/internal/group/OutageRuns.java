@@ -28,7 +28,7 @@ public final class OutageRuns {
     private static final long SECOND_MICROS = 1_000_000;
     private static final long PERIOD_MICROS = 200_000;
 
-    /** The gap and the bound of docs/explanation/time.md. */
+    /** The gap and the bound of docs/how-to/use-timers.md. */
     private static final long GAP_MICROS_MIN = 10 * SECOND_MICROS;
 
     private static final int PERIODS_PER_GAP = 50;

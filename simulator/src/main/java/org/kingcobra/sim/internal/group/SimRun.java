@@ -31,7 +31,7 @@ public final class SimRun {
     /** The clients have a short timeout in one run of this many. */
     private static final int ONE_IN_SHORT_TIMEOUTS = 4;
 
-    /** The longest leader timeout, as a multiple of the first (docs/explanation/protocol.md, section 8). */
+    /** The longest leader timeout, as a multiple of the first (docs/internals/protocol.md, section 8). */
     private static final int TIMEOUT_FACTOR_MAX = 64;
 
     private static final long CONVERGED_EVERY_MICROS = 20_000;

@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.model.ClientId;
 
-/** The model of the authority's approvals, and of its client policy and suspensions (docs/explanation/reconfiguration.md). */
+/** The model of the authority's approvals, and of its client policy and suspensions (docs/internals/reconfiguration.md). */
 final class ModelAuthority {
     private static final int OPEN_PER_KEY_MAX = 64;
     private static final long LIFETIME_MICROS = TimeUnit.DAYS.toMicros(7);

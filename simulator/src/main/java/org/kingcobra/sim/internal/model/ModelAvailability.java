@@ -9,7 +9,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.FaultRecord.Availability;
 
-/** The model of the replicas' record of availability (docs/explanation/protocol.md, rule 21). */
+/** The model of the replicas' record of availability (docs/internals/protocol.md, rule 21). */
 final class ModelAvailability {
     private record Interval(Configuration listed, Set<ClientId> heard) {}
 

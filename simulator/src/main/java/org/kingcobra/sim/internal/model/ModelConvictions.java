@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 
-/** The model of convictions and of their consequences (docs/explanation/protocol.md, rules 20 and 21). */
+/** The model of convictions and of their consequences (docs/internals/protocol.md, rules 20 and 21). */
 final class ModelConvictions {
     private static final int STANDBY_LAG_BATCHES_MAX = 1_024;
 

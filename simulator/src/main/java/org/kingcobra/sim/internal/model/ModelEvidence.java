@@ -33,7 +33,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.status.ReplicaFault;
 
-/** The model of what evidence proves (docs/explanation/protocol.md, rules 18 and 20). */
+/** The model of what evidence proves (docs/internals/protocol.md, rules 18 and 20). */
 final class ModelEvidence {
     private static final int BATCHES_KEPT = 1 << 14;
 

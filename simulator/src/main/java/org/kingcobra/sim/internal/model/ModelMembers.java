@@ -28,7 +28,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
-/** The model of configurations and memberships (docs/explanation/protocol.md, rules 11 and 17). */
+/** The model of configurations and memberships (docs/internals/protocol.md, rules 11 and 17). */
 final class ModelMembers {
     private static final int NONCE_BYTES = 32;
     private static final int AUTHORITY_KEYS_MAX = 16;

@@ -29,7 +29,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.ServiceStatus;
 
-/** The model of announcements and of the active versions (docs/explanation/protocol.md, rule 19). */
+/** The model of announcements and of the active versions (docs/internals/protocol.md, rule 19). */
 final class ModelVersions {
     private static final int ANNOUNCEMENT_BYTES_MAX = 20 << 10;
 

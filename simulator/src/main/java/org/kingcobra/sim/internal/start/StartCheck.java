@@ -27,7 +27,7 @@ import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.report.Mark;
 
 /**
- * Checks {@code safe-start} for one process: each rule of a start (docs/explanation/network.md), in both directions. An
+ * Checks {@code safe-start} for one process: each rule of a start (docs/internals/network.md), in both directions. An
  * effect needs its condition, by the frames that the process has got. After a tick, no condition may hold without its
  * effect. These checks hold under any number of faults.
  */

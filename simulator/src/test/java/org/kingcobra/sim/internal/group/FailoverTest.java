@@ -23,7 +23,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.testing.ShareOfTries;
 
-/** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/explanation/failover.md). */
+/** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/internals/failover.md). */
 class FailoverTest {
     private static final OrderSettings FAST = OrderSettings.DEFAULT
             .withWindow(8, 16)
@@ -148,7 +148,7 @@ class FailoverTest {
 
     /**
      * No second proposer can take over faster than a group that learns of a stall in the same instant
-     * (docs/decisions/0018-no-second-proposer.md).
+     * (docs/internals/decisions/0018-no-second-proposer.md).
      */
     @Test
     @Tag("full")

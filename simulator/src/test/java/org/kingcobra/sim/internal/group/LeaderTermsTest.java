@@ -25,7 +25,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
-/** Terms and the order of leaders in virtual time (docs/explanation/protocol.md, rule 22). Terms are as short as they can be. */
+/** Terms and the order of leaders in virtual time (docs/internals/protocol.md, rule 22). Terms are as short as they can be. */
 class LeaderTermsTest {
     private static final long TERM_MICROS = 1_000_000;
     private static final long DELAY_MICROS = 8_000;

@@ -2,7 +2,7 @@ package org.kingcobra.sim.internal.group;
 
 import org.junit.jupiter.api.Tag;
 
-/** The pauses in docs/explanation/failover.md are those of this many seeds. */
+/** The pauses in docs/internals/failover.md are those of this many seeds. */
 @Tag("nightly")
 class LongFailoverTest extends FailoverTest {
     @Override

@@ -117,7 +117,7 @@ class TimelineTest {
     @Test
     void eachInvariantIsDocumented() throws IOException {
         String documented = Files.readString(
-                Path.of("").toAbsolutePath().resolveSibling("docs/reference/invariants-and-faults.md"));
+                Path.of("").toAbsolutePath().resolveSibling("docs/internals/invariants-and-faults.md"));
         for (InvariantId invariant : InvariantId.values()) {
             String line = "| `" + invariant + "` | " + invariant.statement() + " |";
             assertTrue(documented.contains(line), line);

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * <p>The batch's digest is computed from the digests of the complete envelopes, so it also covers the clients'
  * signatures. Otherwise a replica that relays a proposal could corrupt a signature, and then accuse the leader of
- * proposing a forged request. See rule 4 in {@code docs/explanation/protocol.md}.
+ * proposing a forged request. See rule 4 in {@code docs/internals/protocol.md}.
  */
 public final class Batch {
     /** The batch that fills a sequence for which no value was certified. */

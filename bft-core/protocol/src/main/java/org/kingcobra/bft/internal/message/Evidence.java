@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.ClientId;
  *
  * <p>A third party can verify the proof without trusting the accuser. To confirm that a leader proposed a forged client
  * request, the verifier also requires the group's validity check for requests. See rule 18 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 public sealed interface Evidence {
     int accused();

@@ -11,7 +11,7 @@ import org.kingcobra.bft.model.Digest;
  * <p>A replica remains the same <i>incarnation</i> across restarts for as long as it remembers all its votes. A replica
  * that has lost its log (an <i>amnesiac</i> replica) could contradict those votes. It therefore generates a new random
  * nonce, and votes again only after the group has added that nonce to the {@link Roster}. See rules 10 and 11 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  *
  * @param nonce {@link Digest#ZERO} for the first incarnation
  * @param roster the roster that decides the next sequence

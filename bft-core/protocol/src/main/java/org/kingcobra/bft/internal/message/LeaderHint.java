@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.message;
 /**
  * Informs a client of a replica's current regency (view) and leader, so that the client can send requests directly to
  * the leader. The hint is unsigned, and a faulty replica may send a false one. See rule 23 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 public record LeaderHint(long membership, long regency, int leader) {
     /** Earlier than any regency. */

@@ -8,7 +8,7 @@ import org.kingcobra.bft.model.Digest;
 /**
  * An entry in a replica's write-ahead log, such as a vote or a decision. A restarted replica reads these entries so
  * that it never contradicts a message that it sent before the crash. See rule 10 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 public sealed interface LogRecord {
     /** The replica has signed a WRITE for this batch. */

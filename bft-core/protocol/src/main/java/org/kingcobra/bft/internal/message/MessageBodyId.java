@@ -5,7 +5,7 @@ import org.kingcobra.bft.model.Digest;
 /**
  * Identifies a large message without carrying its contents: a client request, a proposal, a batch or a range of
  * decisions. A replica announces such a message with HAVE, and a peer requests it with WANT. See rule 24 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  *
  * @param first its first sequence; for an envelope, the next sequence that its holder will execute
  * @param last its last sequence

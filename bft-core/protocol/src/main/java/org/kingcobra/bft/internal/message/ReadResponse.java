@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * One replica's answer to a fast read, which is a query that bypasses consensus. See rule 15 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  *
  * @param mark the replica's progress, by which the client judges the age of the result
  * @param result the bytes, or empty if this answer only reports the mark

@@ -11,7 +11,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * <p>The roster is part of the replicated state. A replica that has lost its log returns as a new incarnation in a
  * later roster. It therefore never votes twice on the same sequence number. See rules 11 and 17 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  *
  * @param membership the id of the membership, from 0
  * @param firstSequence the first sequence that it decides; it ends where the next one begins

@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.ClientInstance;
  *
  * <p>Sending to the leader alone and naming f+1 repliers saves messages in the normal case. The client signs the
  * routing together with its operations, so a faulty leader cannot change it. Routing never affects the result of
- * execution. See rule 23 in {@code docs/explanation/protocol.md}.
+ * execution. See rule 23 in {@code docs/internals/protocol.md}.
  *
  * @param leader the replica that the client believes to be the leader, or {@link #UNKNOWN}
  * @param repliers one bit for each replica that is to answer, lowest bit first. If it is empty, the envelope went to

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  *
  * <p>It proves how far the sender has executed, and lists the sender's decisions and locks (prepared certificates)
  * beyond that point. W below is the number of consensus instances that may run concurrently. See rule 5 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  *
  * @param stable its stable checkpoint's certificate
  * @param executed the decisions of the last W executed sequences, ascending, without those at or below the checkpoint

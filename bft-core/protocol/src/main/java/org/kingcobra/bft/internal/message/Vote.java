@@ -5,7 +5,7 @@ import org.kingcobra.bft.model.Digest;
 
 /**
  * One replica's signed statement about a {@link Slot}, such as a WRITE or an ACCEPT for a batch's digest. A quorum of
- * matching votes forms a {@link Certificate}. See rule 4 in {@code docs/explanation/protocol.md}.
+ * matching votes forms a {@link Certificate}. See rule 4 in {@code docs/internals/protocol.md}.
  */
 public record Vote(SignedKind kind, Slot slot, Digest digest, int replica, ByteString signature) {
     /**

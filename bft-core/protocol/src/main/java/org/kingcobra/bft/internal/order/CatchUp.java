@@ -30,7 +30,7 @@ import org.kingcobra.bft.internal.message.MessageBodyId;
  * </ol>
  *
  * <p>So f faulty peers can delay a necessary transfer by a bounded time. They cannot cause a transfer while all correct
- * peers supply the batches. See rule 14 in {@code docs/explanation/protocol.md}.
+ * peers supply the batches. See rule 14 in {@code docs/internals/protocol.md}.
  */
 final class CatchUp {
     static final int DOUBTED_TIMEOUTS = 2;

@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.Digest;
  * quorum has signed the same digest, the checkpoint is <i>stable</i>, and the log before it can be discarded. A replica
  * whose own digest differs from the quorum's has diverged, and stops voting.
  *
- * <p>Source: Castro and Liskov, OSDI 1999, section 4.3. See rule 13 in {@code docs/explanation/protocol.md}.
+ * <p>Source: Castro and Liskov, OSDI 1999, section 4.3. See rule 13 in {@code docs/internals/protocol.md}.
  */
 final class Checkpoints {
     private final OrderState state;

@@ -8,7 +8,7 @@ import org.kingcobra.bft.internal.message.Message;
  * A contiguous range of decided batches, which a replica serves to lagging peers after it has dropped them from memory.
  *
  * <p>The group continues to order requests during a state transfer, so a large snapshot is outdated when it arrives.
- * The lagging peer then replays the batches after it. See rule 14 in {@code docs/explanation/protocol.md}.
+ * The lagging peer then replays the batches after it. See rule 14 in {@code docs/internals/protocol.md}.
  */
 public interface DecisionLog {
     /** The log of a replica that serves no old batch. */

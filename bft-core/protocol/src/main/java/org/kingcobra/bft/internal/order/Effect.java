@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * <p>The protocol does no I/O itself. Its caller must perform the effects in order, and must respect the write-ahead
  * rule. A message that follows an awaited {@link Append} is sent only after that record is on disk. A CHECKPOINT is
- * sent only after all earlier records are on disk. See rule 10 in {@code docs/explanation/protocol.md}.
+ * sent only after all earlier records are on disk. See rule 10 in {@code docs/internals/protocol.md}.
  */
 public sealed interface Effect {
     /** Whether others rely on this replica to remember all earlier decisions after a crash. */

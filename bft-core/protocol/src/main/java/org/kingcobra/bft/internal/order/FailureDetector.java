@@ -32,7 +32,7 @@ import org.kingcobra.bft.internal.message.Slot;
  * <p><b>Threads.</b> Only the thread that drives the {@link OrderingReplica} calls it.
  *
  * <p>Sources: the pre-vote of Ongaro, 2014, section 9.6; the echo of Bracha, 1987; the growing timeout of Chandra and
- * Toueg, JACM 1996. See rule 7 in {@code docs/explanation/protocol.md}. {@code docs/explanation/failover.md} explains
+ * Toueg, JACM 1996. See rule 7 in {@code docs/internals/protocol.md}. {@code docs/internals/failover.md} explains
  * the timing.
  */
 final class FailureDetector {

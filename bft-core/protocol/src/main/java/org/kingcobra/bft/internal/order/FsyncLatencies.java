@@ -13,7 +13,7 @@ import org.kingcobra.bft.internal.message.Membership;
  * to a quorum of Q replicas, so at most n-Q voters can be slow.
  *
  * <p>A faulty replica can falsify only its own disk latency, and no timer depends on these values. This class is not
- * thread-safe. See {@code docs/explanation/failover.md}.
+ * thread-safe. See {@code docs/internals/failover.md}.
  */
 public final class FsyncLatencies {
     private static final int SAMPLES = 5;

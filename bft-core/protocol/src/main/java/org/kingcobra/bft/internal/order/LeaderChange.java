@@ -39,7 +39,7 @@ import org.kingcobra.bft.model.Digest;
  * <p><b>Threads.</b> Only the thread that drives the {@link OrderingReplica} calls it.
  *
  * <p>Sources: Sousa and Bessani, EDCC 2012; the certificates follow Castro and Liskov, OSDI 1999, section 4.4. See rule
- * 5 in {@code docs/explanation/protocol.md}.
+ * 5 in {@code docs/internals/protocol.md}.
  */
 final class LeaderChange {
     private final OrderState state;

@@ -10,7 +10,7 @@ import org.kingcobra.bft.internal.message.Slot;
  * that damage to the faulty leader's own terms. Each replica measures the term on its local clock.
  *
  * <p>Source: the rotating primary of Veronese et al., Spinning, SRDS 2009. See rule 22 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 final class LeaderTerm {
     private static final long NEVER = Long.MAX_VALUE;

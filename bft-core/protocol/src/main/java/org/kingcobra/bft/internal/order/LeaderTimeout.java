@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * times. A correct leader therefore gets more time on a slow network. The timeout is halved again while the group makes
  * progress.
  *
- * <p>Source: Castro and Liskov, OSDI 1999, section 4.5.2. See rule 7 in {@code docs/explanation/protocol.md}.
+ * <p>Source: Castro and Liskov, OSDI 1999, section 4.5.2. See rule 7 in {@code docs/internals/protocol.md}.
  */
 final class LeaderTimeout {
     private static final int DOUBLINGS_MAX = 6;

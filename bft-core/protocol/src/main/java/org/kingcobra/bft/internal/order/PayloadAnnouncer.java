@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.message.Refusal;
  * saves a round trip. {@link PayloadFetcher} is the receiving side.
  *
  * <p>Source: the lazy push of Leitao, Pereira and Rodrigues, SRDS 2007. See rule 24 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 final class PayloadAnnouncer {
     /** The most decisions in one body. */

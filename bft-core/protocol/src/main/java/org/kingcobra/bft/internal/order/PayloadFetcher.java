@@ -42,7 +42,7 @@ import org.kingcobra.bft.internal.pool.RequestPool;
  *
  * <p><b>Threads.</b> Only the thread that drives the {@link OrderingReplica} calls it.
  *
- * <p>{@link PayloadAnnouncer} is the sending side. See rule 24 in {@code docs/explanation/protocol.md}.
+ * <p>{@link PayloadAnnouncer} is the sending side. See rule 24 in {@code docs/internals/protocol.md}.
  */
 final class PayloadFetcher {
     /** The round trips that a body may take beside its bytes, because TCP starts slowly. */

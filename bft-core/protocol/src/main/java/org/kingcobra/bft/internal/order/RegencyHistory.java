@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.message.Vote;
  *
  * <p>A replica that forgot these commitments could vote in an old regency (view) or propose twice, and so behave like a
  * Byzantine one. They therefore remain binding after a restart, and after the replica's state is reset to an earlier
- * checkpoint. See rule 10 in {@code docs/explanation/protocol.md}.
+ * checkpoint. See rule 10 in {@code docs/internals/protocol.md}.
  */
 final class RegencyHistory {
     private final TreeMap<Long, Vote> stops = new TreeMap<>();

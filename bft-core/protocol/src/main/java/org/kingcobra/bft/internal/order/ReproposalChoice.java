@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.message.StopDataBody;
  * certificate) of the highest regency, or else an empty batch. Any two quorums share a correct replica, so no batch
  * that may have been decided is missed.
  *
- * <p>Source: Castro and Liskov, OSDI 1999, section 4.4. See rule 5 in {@code docs/explanation/protocol.md}.
+ * <p>Source: Castro and Liskov, OSDI 1999, section 4.4. See rule 5 in {@code docs/internals/protocol.md}.
  *
  * @param executed the highest sequence number that any sender has executed; the choice starts after it
  * @param values the chosen certificate for each later sequence; empty stands for the empty batch

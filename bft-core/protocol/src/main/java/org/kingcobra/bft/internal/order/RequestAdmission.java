@@ -26,7 +26,7 @@ import org.kingcobra.bft.model.Digest;
  * cannot trick a correct leader into an invalid proposal.
  *
  * <p>Sources: Sousa and Bessani, EDCC 2012; Castro and Liskov, OSDI 1999, section 4.1. See rules 7 and 9 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 public final class RequestAdmission {
     /**

@@ -22,7 +22,7 @@ import org.kingcobra.bft.model.Digest;
  * behind uses the separate state transfer protocol instead.
  *
  * <p>Source: the retransmission scheme of Castro and Liskov, TOCS 2002. See rules 7 and 8 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 final class Retransmission {
 

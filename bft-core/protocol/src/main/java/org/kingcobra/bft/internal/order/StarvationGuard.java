@@ -31,7 +31,7 @@ import org.kingcobra.bft.internal.message.MessageBodyId;
  *
  * <p><b>Threads.</b> Only the thread that drives the {@link OrderingReplica} calls it.
  *
- * <p>See rule 22 in {@code docs/explanation/protocol.md}.
+ * <p>See rule 22 in {@code docs/internals/protocol.md}.
  */
 final class StarvationGuard {
     private static final long NEVER = Long.MAX_VALUE;

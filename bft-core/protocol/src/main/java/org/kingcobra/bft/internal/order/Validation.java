@@ -11,7 +11,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * <p>All correct replicas must reach the same result, so the methods are pure functions of their arguments and the
  * replicated state. Their input is untrusted, and they must handle arbitrary bytes. See rule 2 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 public interface Validation {
     /** The result of validating a batch. */

@@ -19,7 +19,7 @@
  *
  * <p>The protocol is a deterministic state machine without threads, clocks, randomness, I/O or logging, so the
  * simulator runs it unchanged. Comments state each rule as "On event, if condition: action", and cite the rule numbers
- * of {@code docs/explanation/protocol.md}, section 13. This package is internal and may change in any release.
+ * of {@code docs/internals/protocol.md}, section 13. This package is internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.bft.internal.order;

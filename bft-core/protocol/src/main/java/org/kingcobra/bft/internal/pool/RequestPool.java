@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Digest;
  * replicas round-robin. A follower uses its pool to detect a leader that ignores requests. It runs a timer only for the oldest
  * envelope, as in Castro and Liskov, TOCS 2002, section 4.5.
  *
- * <p>This class is not thread-safe. See rules 7 and 9 in {@code docs/explanation/protocol.md}.
+ * <p>This class is not thread-safe. See rules 7 and 9 in {@code docs/internals/protocol.md}.
  */
 public final class RequestPool {
     /**

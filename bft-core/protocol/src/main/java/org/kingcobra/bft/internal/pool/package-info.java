@@ -3,7 +3,7 @@
  * the others.
  *
  * <p>{@link RequestPool} is the entry point. It uses a {@link FairQueue}, and learns the cost of each executed request
- * from {@link EnvelopeWork}. {@code docs/explanation/admission.md} explains the policy.
+ * from {@link EnvelopeWork}. {@code docs/internals/admission.md} explains the policy.
  *
  * <p>The code is deterministic and not thread-safe. It is independent of protocol messages, memberships and clocks.
  * This package is internal and may change in any release.

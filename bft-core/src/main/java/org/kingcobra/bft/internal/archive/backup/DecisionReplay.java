@@ -113,7 +113,7 @@ final class DecisionReplay {
                 .add("The sources hold later batches, which are left out, because " + java.reason()
                         + ". Clients may have been told that those batches were executed. To keep them, add a backup or"
                         + " folder from after that change, and use Java " + java.needed()
-                        + ". See docs/how-to/upgrade-java.md.");
+                        + ". See docs/how-to/release-a-change.md.");
         return false;
     }
 

@@ -246,7 +246,7 @@ public final class HistoryUpkeep implements AutoCloseable {
         } else if (hole.isPresent()) {
             warn("lacks " + hole.get()
                     + " in its history, and asks its peers. If this persists, copy the files of a complete"
-                    + " history into its folder and restart it. See docs/how-to/audit-the-history.md");
+                    + " history into its folder and restart it. See docs/how-to/prove-and-audit.md");
         } else {
             if (completeTo.isEmpty() || warnedAtMicros.isPresent()) {
                 LOG.info("replica {} has a complete history in {}", host.replicaId(), folder.path());

@@ -6,7 +6,7 @@
  * peers. {@link HistoryUpkeepThreads} runs that upkeep on background threads.
  *
  * <p>An audit has two stages. {@link CertifiedHistory} verifies the hashes and signatures, and {@link HistoryReplay}
- * re-executes the commands. See {@code docs/how-to/audit-the-history.md}. This package is internal and may change in
+ * re-executes the commands. See {@code docs/how-to/prove-and-audit.md}. This package is internal and may change in
  * any release.
  */
 @NullMarked

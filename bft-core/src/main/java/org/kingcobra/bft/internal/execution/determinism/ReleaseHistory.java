@@ -54,7 +54,7 @@ public record ReleaseHistory(List<ServiceCode> releases) {
         if (!refusals.isEmpty()) {
             throw new GroupStartException("replica " + replicaId + " does not start: "
                     + String.join(". Also, ", refusals)
-                    + ". Its files are kept, and the previous release still starts. See docs/how-to/upgrade.md");
+                    + ". Its files are kept, and the previous release still starts. See docs/how-to/release-a-change.md");
         }
         return new ReleaseHistory(List.copyOf(next));
     }

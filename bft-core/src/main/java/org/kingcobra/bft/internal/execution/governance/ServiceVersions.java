@@ -26,7 +26,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.ServiceStatus;
 
 /**
- * The active services and the announcements of the replicas, as replicated state (docs/explanation/protocol.md, rule
+ * The active services and the announcements of the replicas, as replicated state (docs/internals/protocol.md, rule
  * 19). No rule here looks at this replica's own mounts, so replicas of different releases switch at the same sequence.
  */
 public final class ServiceVersions {

@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * The share of each party and the allowance of each client (docs/reference/shares.md). The parties' weights and their allowances for
+ * The share of each party and the allowance of each client (docs/explanation/parties.md). The parties' weights and their allowances for
  * customers are replicated state. No limit here depends on what anybody stores.
  *
  * <p>The parties divide seven eighths of a resource. The rest is for the authority, the reserves and the retained events.

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.ClientId;
 
 /**
  * One replica's receipt of inclusion (RFC 9942): a COSE_Sign1 whose detached payload is the root of a batch.
- * docs/reference/formats.md has the layout. The path is not signed, so one signature serves all entries of the batch.
+ * docs/internals/formats.md has the layout. The path is not signed, so one signature serves all entries of the batch.
  *
  * @param batch the signed fields. Its replica id and root are not encoded: the key gives the first, and the path the
  *     second

@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.node.client.InFlight.OutgoingEnvelope;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * How a client reacts to BUSY (docs/explanation/clients.md). One replica's BUSY changes only what is sent to that
+ * How a client reacts to BUSY (docs/internals/clients.md). One replica's BUSY changes only what is sent to that
  * replica. It takes f+1 to shrink the window, so faulty replicas alone cannot slow a client.
  */
 final class Backoff<C> {

@@ -12,7 +12,7 @@ import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Tests the addresses that the group has recorded (docs/explanation/reconfiguration.md).
+ * Tests the addresses that the group has recorded (docs/internals/reconfiguration.md).
  *
  * <p><b>Problem.</b> Either side may open a link. So a replica with a wrong address works with its peers, although no client
  * can reach it.

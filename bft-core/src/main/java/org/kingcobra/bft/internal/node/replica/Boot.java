@@ -31,7 +31,7 @@ import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * The state from which a replica starts, after the log and the snapshot on its disk have been read and verified. See
- * rule 10 in {@code docs/explanation/protocol.md}.
+ * rule 10 in {@code docs/internals/protocol.md}.
  *
  * @param snapshot the state at the starting checkpoint, which the replica serves to its peers
  * @param repairs descriptions of how damaged files were handled, each worded to follow the replica's name in a log

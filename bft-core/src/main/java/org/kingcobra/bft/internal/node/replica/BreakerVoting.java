@@ -27,7 +27,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.Breaker;
 
 /**
- * One replica's part in the agreement on circuit breakers (docs/explanation/protocol.md, "Circuit breakers").
+ * One replica's part in the agreement on circuit breakers (docs/internals/protocol.md, "Circuit breakers").
  *
  * <p><b>Problem.</b> A handler that hangs or exhausts the heap stops every replica in the same batch, and again in each replay.
  * Time and memory are local, so one replica may finish a handler that another gives up. Consensus cannot decide, because it waits

@@ -8,7 +8,7 @@ import org.kingcobra.bft.internal.order.OrderSettings;
  *
  * <p>A checkpoint may have to write the whole state, so it is deferred until the log has grown in proportion to the
  * state. This is Raft's snapshot policy (Ongaro, 2014, section 5.1.2). See rule 13 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  *
  * <p>All replicas must take checkpoints at the same sequence numbers. The decision therefore uses only agreed values:
  * the page count of the last checkpoint, and the batches since. It does not matter whether a replica computed that

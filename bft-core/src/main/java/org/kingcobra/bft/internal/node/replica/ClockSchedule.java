@@ -6,7 +6,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 /**
  * Decides when a replica submits a reading of its local clock for ordering. The group derives the agreed time that
  * services see from these readings. The replica's host consults the schedule once per clock period. See rule 12 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 public final class ClockSchedule {
     /** An idle group reads its clocks this many periods apart. */

@@ -20,7 +20,7 @@ import org.kingcobra.bft.status.ReplicaFault;
  *
  * <p>The replica submits the proofs of misbehavior that it has collected, and confirms the list of convicted keys. A
  * standby replica also asks to replace a convicted voter. Each command is resubmitted once per status period until the
- * replicated state shows its effect. See rules 20 and 21 in {@code docs/explanation/protocol.md}.
+ * replicated state shows its effect. See rules 20 and 21 in {@code docs/internals/protocol.md}.
  */
 final class FaultReporter {
     /** A standby waits this number of leader timeouts for each standby that ranks before it. */

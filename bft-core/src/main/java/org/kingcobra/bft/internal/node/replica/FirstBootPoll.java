@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.GroupSize;
  * <p>Two tokens of one replica cannot both be confirmed, because two sets of Q-1 peers share f peers. One of those is
  * correct, since the replica that lost its folder is itself one of the f faults.
  *
- * <p>This class is deterministic and not thread-safe. See {@code docs/explanation/network.md}.
+ * <p>This class is deterministic and not thread-safe. See {@code docs/internals/network.md}.
  */
 final class FirstBootPoll {
     private final GroupSize voters;

@@ -56,7 +56,7 @@ final class JavaReleaseCheck {
                     "after batch " + executor.sequence() + ", the group's javaRelease is " + active
                             + ", but this replica runs Java " + executor.ownJavaRelease()
                             + ". Its files are kept: start it with Java " + active
-                            + ". See docs/how-to/upgrade-java.md",
+                            + ". See docs/how-to/release-a-change.md",
                     /* lacksVersion= */ false);
         }
     }

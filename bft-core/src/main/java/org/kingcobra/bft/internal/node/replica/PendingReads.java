@@ -38,7 +38,7 @@ import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
  * <p>A single read can exceed the budget by far. For fairness, its work is recorded as a debt of the client's party
  * (organization) while other parties are active. With k active parties, each debt shrinks by 1/k of the elapsed time. A
  * client's reads wait while it owes more than one round of that {@link PartyDebt}. A party's clients take turns, and the one
- * with the most reads loses its oldest on overflow. See rule 15 in {@code docs/explanation/protocol.md}.
+ * with the most reads loses its oldest on overflow. See rule 15 in {@code docs/internals/protocol.md}.
  */
 public final class PendingReads {
     static final int CLIENTS_MAX = 64;

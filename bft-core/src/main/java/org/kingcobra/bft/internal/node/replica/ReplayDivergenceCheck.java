@@ -106,7 +106,7 @@ final class ReplayDivergenceCheck {
                             + nextVersions(services.get())
                             + ". For an embedded group you can instead start the release that ran last, stop it"
                             + " cleanly, and then start this one. After a change of the Java release, do that on the"
-                            + " previous Java. See docs/how-to/ship-a-change.md. If the release"
+                            + " previous Java. See docs/how-to/release-a-change.md. If the release"
                             + " that ran last fails in the same way, see " + Split.PAGE,
                     /* lacksVersion= */ false);
         }

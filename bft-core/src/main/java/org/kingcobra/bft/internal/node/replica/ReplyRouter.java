@@ -26,7 +26,7 @@ import org.kingcobra.bft.model.Identity;
  *
  * <p>Normally only the f+1 replicas that the client has selected reply. Every replica caches its latest batches, so it
  * can still supply a signed reply if the client asks later. This class is not thread-safe. See rule 23 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 public final class ReplyRouter {
     /** Beyond this, the oldest request is forgotten. Its client gets the answer when it asks again. */

@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.ClientId;
 /**
  * Reports to the group which services and versions this replica can run. During a rolling upgrade, the group uses these
  * announcements to decide when to activate a new version. The replica resubmits its announcement until the replicated
- * state contains it. See rule 19 in {@code docs/explanation/protocol.md}.
+ * state contains it. See rule 19 in {@code docs/internals/protocol.md}.
  */
 final class VersionAnnouncer {
     private static final int WARNINGS_MAX = 32;

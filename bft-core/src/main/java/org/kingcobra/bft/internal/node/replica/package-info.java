@@ -7,7 +7,7 @@
  *
  * <p>The classes are deterministic state machines without threads, clocks, sockets or files. A host, called the
  * <i>shell</i>, supplies those through {@link ReplicaIo}, so production and the simulator run the same code. Comments
- * cite the rule numbers of {@code docs/explanation/protocol.md}. This package is internal and may change in any
+ * cite the rule numbers of {@code docs/internals/protocol.md}. This package is internal and may change in any
  * release.
  */
 @NullMarked

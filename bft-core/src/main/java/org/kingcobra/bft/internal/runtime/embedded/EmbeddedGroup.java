@@ -45,7 +45,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.status.ReplicaMetrics;
 
-/** A group of {@link RunningReplica}s in one JVM. They order by docs/explanation/protocol.md, and pass their messages from thread to thread. */
+/** A group of {@link RunningReplica}s in one JVM. They order by docs/internals/protocol.md, and pass their messages from thread to thread. */
 public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
     /** The name of the library's own engine. */
     static final String ENGINE = "smart";

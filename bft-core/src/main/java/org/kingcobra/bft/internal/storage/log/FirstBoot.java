@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.storage.log.RecoveryResult.LoggedIncarnation;
  * <p>The log is empty in both cases, but a replica that has lost its log could contradict its earlier votes. Setup
  * therefore writes a token file, which the first start deletes before sending any message, in every {@link Durability}
  * mode. A replica that finds neither the token nor its votes must not vote. See rule 10 in
- * {@code docs/explanation/protocol.md}.
+ * {@code docs/internals/protocol.md}.
  */
 public final class FirstBoot {
     /** The nonce of a replica's first incarnation. */

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.storage.state.Page;
  * The write-ahead log of one replica.
  *
  * <p><b>Problem.</b> After a crash, a replica must remember every vote that it has sent, or it could contradict itself.
- * See rule 10 in {@code docs/explanation/protocol.md}.
+ * See rule 10 in {@code docs/internals/protocol.md}.
  *
  * <p><b>Steps.</b> Records are written to the {@link Storage} immediately, but become durable only through a sync that
  * starts after the write. To sync, the caller invokes {@link #beginSync}, syncs the storage, and then invokes

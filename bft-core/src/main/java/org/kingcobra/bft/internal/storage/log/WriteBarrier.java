@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.order.Effect;
  * Enforces the write-ahead rule: a replica sends a message only after the log records that precede it are on disk.
  *
  * <p>The barrier queues the protocol's effects, and releases them in order once a sync that started after those records
- * has completed. See rule 10 in {@code docs/explanation/protocol.md}.
+ * has completed. See rule 10 in {@code docs/internals/protocol.md}.
  *
  * <p>If the disk is full, the record and all later effects wait, and the caller must stop passing events to the
  * replica. The replica thus stops voting rather than sending a vote that it could forget.

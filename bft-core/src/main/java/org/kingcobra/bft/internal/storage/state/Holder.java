@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * A client that holds stored bytes, with the limits that apply to it (docs/reference/shares.md).
+ * A client that holds stored bytes, with the limits that apply to it (docs/explanation/parties.md).
  *
  * @param party the account for which its bytes count too; empty if it has no party
  * @param partyName appears in refusals; empty if it has no party, and in a group of one owner

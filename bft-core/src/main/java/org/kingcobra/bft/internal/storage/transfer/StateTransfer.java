@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.GroupSize;
  *
  * <p>A replica that cannot catch up from its peers' logs asks for their checkpoints, and selects the highest among a
  * quorum's answers. It downloads that snapshot in chunks from all peers, and verifies each chunk against the digest
- * that a quorum has signed. See rule 14 in {@code docs/explanation/protocol.md}.
+ * that a quorum has signed. See rule 14 in {@code docs/internals/protocol.md}.
  *
  * <p>Like the ordering protocol, this class is a deterministic state machine that turns events into effects. It is not
  * thread-safe.

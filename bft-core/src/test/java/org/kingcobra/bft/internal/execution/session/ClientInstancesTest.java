@@ -30,7 +30,7 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.OfflineVerifier;
 
-/** Several instances of one key (docs/explanation/clients.md, "Instances"). */
+/** Several instances of one key (docs/internals/clients.md, "Instances"). */
 class ClientInstancesTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity BOB = ServiceHarness.identity("bob");
