@@ -1,5 +1,5 @@
 # The documentation site. docs/site/build builds it together with the Javadoc, and "mkdocs serve" previews the pages.
-# The navigation is generated from docs/README.md, by docs/site/hooks.py.
+# The navigation is generated from docs/README.md and docs/internals/README.md, by docs/site/hooks.py.
 site_name: KingCobra
 site_description: Byzantine fault tolerant state machine replication for Java
 site_dir: target/site

@@ -6,6 +6,7 @@ staging folder, and rewrites the links. A linked Java file or folder becomes a p
 """
 import logging
 import os
+import posixpath
 import re
 import shutil
 from pathlib import Path
@@ -18,7 +19,7 @@ GENERATED = ROOT / "target/site-generated"  # docs/site/build puts the Javadoc a
 CODE_OR_LINK = re.compile(r"^ *```.*?^ *```|`[^`\n]*`|(?<=\]\()(?![a-z]+:)(?P<path>[^)#\s]+)", re.M | re.S)
 SERVED_UNCHANGED = {".png", ".svg", ".html", ".css", ".js", ".csv", ".json"}
 UNSEARCHED = "---\nsearch:\n  exclude: true\n---\n"
-SEARCH_BOOSTS = {"how-to/": 1.3, "decisions/": 0.4, "repository/": 0.4, "reference/planted-bugs": 0.5}
+SEARCH_BOOSTS = {"how-to/": 1.3, "internals/decisions/": 0.4, "repository/": 0.4, "internals/planted-bugs": 0.5}
 log = logging.getLogger("mkdocs.hooks")
 
 
@@ -40,7 +41,7 @@ def markdown_of(source):
     text = source.read_text(encoding="utf-8")
     if source.suffix != ".md":
         return f"{title}````{source.suffix[1:]}\n{text}\n````\n"
-    return UNSEARCHED + text if source in (DOCS / "README.md", ROOT / "CHANGELOG.md") else text
+    return UNSEARCHED + text if source in (DOCS / "README.md", DOCS / "internals/README.md", ROOT / "CHANGELOG.md") else text
 
 
 def stage(source, pending):
@@ -67,20 +68,32 @@ def stage(source, pending):
         staged.write_text(CODE_OR_LINK.sub(relink, text) if source.suffix == ".md" else text, encoding="utf-8")
 
 
-def navigation():
-    """Makes a tab of each section of docs/README.md, and a page of each list item that begins with a link."""
-    tabs = [{"Home": ["index.md", {"All pages": "contents.md"}]}]
-    tab = pages = []
-    for line in (STAGE / "contents.md").read_text(encoding="utf-8").splitlines():
+def sections(index):
+    """Returns the sections of a staged index, with a page for each list item that begins with a link."""
+    found = []
+    section = pages = []
+    for line in (STAGE / index).read_text(encoding="utf-8").splitlines():
         if line.startswith("## "):
-            tab = pages = []
-            tabs.append({line[3:]: tab})
+            section = pages = []
+            found.append({line[3:]: section})
         elif line.startswith("### "):
             pages = []
-            tab.append({line[4:]: pages})
+            section.append({line[4:]: pages})
         elif item := re.match(r"(?:-|\d+\.) \[(.*?)]\((.*?)\)", line):
-            pages.append({item[1].replace("`", ""): item[2]})
-    return tabs + ([{"Javadoc": "javadoc/index.html"}] if (STAGE / "javadoc").exists() else [])
+            path = posixpath.normpath(posixpath.join(posixpath.dirname(index), item[2]))
+            pages.append({item[1].replace("`", ""): path})
+    return found
+
+
+def navigation():
+    """Makes a tab of each section of docs/README.md, and one tab of all sections of docs/internals/README.md."""
+    internals = "internals/README.md"
+    return [
+        {"Home": ["index.md", {"All pages": "contents.md"}]},
+        *sections("contents.md"),
+        {"Internals": [{"Overview": internals}, *sections(internals)]},
+        *([{"Javadoc": "javadoc/index.html"}] if (STAGE / "javadoc").exists() else []),
+    ]
 
 
 def on_config(config):

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The page of guarantees covers README, and names tests that {@code .ci/run} executes. */
+/** Each promise on the page of guarantees has a test that {@code .ci/run} executes. */
 class GuaranteesTest {
     private static final Path ROOT = Path.of("../..");
     private static final List<String> LATER_TIERS = List.of("Tag(\"nightly\")", "Tag(\"release\")");
@@ -32,17 +32,14 @@ class GuaranteesTest {
 
     @Test
     void eachSentenceOfTheGuaranteesHasARowAndEachRowQuotesOne() {
-        String details = promises(page, "## The guarantees in detail", "## Total order");
-        String readme = read(ROOT.resolve("README.md"));
-        String promised = withoutLinks(readme) + details;
+        String promised = promises(page, "## The guarantees", "## How many replicas you need");
         List<String> quotes =
                 find("(?m)^\\| \"(.*?)\" \\|", page).map(row -> row.group(1)).toList();
         assertEquals(
                 List.of(),
                 quotes.stream().filter(quote -> !promised.contains(quote)).toList());
 
-        String guarantees =
-                (promises(readme, "## Guarantees", "## Limits") + details).replaceAll("\\*\\*.*?\\*\\*", "");
+        String guarantees = promised.replaceAll("\\*\\*.*?\\*\\*", "");
         assertEquals(
                 List.of(),
                 find("[^.]+\\.", guarantees)

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 class PagesTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
+    private static final Path INTERNALS = DOCS.resolve("internals");
     private static final Set<String> SKIPPED_FOLDERS = Set.of(".git", ".gradle", "target", "node_modules");
     private static final Pattern TEXT_FILE = Pattern.compile(
             ".*\\.(md|java|xml|proto|sh|awk|mjs|tla|ya?ml|service|gradle|kts)|kingcobra|run|.*Containerfile");
@@ -97,13 +98,22 @@ class PagesTest {
 
     @Test
     void theIndexListsEveryPage() {
-        String index = FILES.getOrDefault(DOCS.resolve("README.md"), "");
-        String unlisted = FILES.keySet().stream()
+        assertEquals("", unlisted(DOCS, page -> !page.startsWith(INTERNALS)), "Add these pages to docs/README.md.");
+        assertEquals(
+                "",
+                unlisted(INTERNALS, page -> page.startsWith(INTERNALS)),
+                "Add these pages to docs/internals/README.md.");
+    }
+
+    /** One line for each of these pages that the folder's index lacks. */
+    private static String unlisted(Path folder, Predicate<Path> pages) {
+        String index = FILES.getOrDefault(folder.resolve("README.md"), "");
+        return FILES.keySet().stream()
                 .filter(PagesTest::isPage)
-                .map(page -> DOCS.relativize(page).toString().replace('\\', '/'))
+                .filter(pages)
+                .map(page -> folder.relativize(page).toString().replace('\\', '/'))
                 .filter(page -> !page.endsWith("README.md") && !index.contains("(" + page + ")"))
                 .collect(joining("\n"));
-        assertEquals("", unlisted, "Add these pages to docs/README.md.");
     }
 
     /** One line for each match of the pattern's first group that is wrong. */
@@ -123,7 +133,7 @@ class PagesTest {
     /** Comments cite a decision by its number alone. */
     private boolean exists(String path) {
         return resolves(ROOT.resolve("README.md"), path)
-                || (path.matches("docs/decisions/\\d{4}")
+                || (path.matches("docs/internals/decisions/\\d{4}")
                         && FILES.keySet().stream()
                                 .anyMatch(file -> file.toString().startsWith(ROOT.resolve(path) + "-")));
     }

@@ -12,12 +12,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The longest tutorials. As a class of their own, they run beside those of {@link TutorialsIT}. */
+/** The two parts of the longest tutorial. As a class of their own, they run beside those of {@link TutorialsIT}. */
 class TutorialOfPartiesIT {
+    private static final Path PAGE = Path.of("../../docs/tutorial/four-parties.md");
+
     @Test
     void partiesJoinRenewAndLeaveByCard(@TempDir Path home) throws IOException {
+        String part = TutorialPage.section(PAGE, "Membership changes and key rotation");
         try {
-            TutorialsIT.follow(List.of("second-year"), home, ResidentJvm.script(home), () -> {});
+            TutorialsIT.followTexts(List.of(part), home, ResidentJvm.script(home), () -> {});
         } finally {
             ResidentJvm.killAll(home);
         }
@@ -27,7 +30,8 @@ class TutorialOfPartiesIT {
     @Tag("nightly") // It starts 65 JVMs, and runs every night.
     void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
         KeyWatch keys = new KeyWatch(home.resolve("parties"));
-        TutorialsIT.follow(List.of("four-parties"), home, Installation.script(), keys::check);
+        String part = TutorialPage.section(PAGE, "Create and operate a consortium");
+        TutorialsIT.followTexts(List.of(part), home, Installation.script(), keys::check);
 
         assertEquals(
                 4 + 3 + 4 + 1 + 4, keys.count(), "parties, clerks, first replicas, a replaced one and recovered ones");

@@ -25,7 +25,7 @@ class StableApiTest {
     private static final Path DOCS = Path.of("../../docs");
 
     /** In the pages, these are a record of the inventory example and an annotation of Bean Validation. */
-    private static final String NAMESAKES = "new Stock\\(|@Size\\b";
+    private static final String NAMESAKES = "new Stock\\(|Stock\\(free=|@Size\\b";
 
     @Test
     void theStartingPagesUseOnlyStableTypes() throws IOException {
@@ -35,7 +35,7 @@ class StableApiTest {
         List<String> pages = new ArrayList<>(List.of("../README.md"));
         matches("(?m)^\\d+\\. .*?\\]\\((.*?\\.md)", Files.readString(DOCS.resolve("README.md")))
                 .forEach(link -> pages.add(link.group(1)));
-        assertEquals(11, pages.size(), "expected README and the ten numbered pages of docs/README.md");
+        assertEquals(13, pages.size(), "expected README and the twelve numbered pages of docs/README.md");
         Set<String> used = new TreeSet<>();
         for (String page : pages) {
             matches("(?s)```.*?```|`[^`\n]+`", Files.readString(DOCS.resolve(page)))

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A group of replicas on the published BFT-SMaRt artifact, in one JVM. {@link #guarantees} lists its promises, and
- * docs/decisions/0004 explains why it is wrapped so tightly.
+ * docs/internals/decisions/0004 explains why it is wrapped so tightly.
  */
 final class BftSmartEngine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BftSmartEngine.class);
