@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 48cd2f7fd0062690570a94ecb0a3e035af4562695f2a54132acc63a87d1dcf37
+group: e8a7456cbd2eb312c75f58f1dafc83f1d84ce5b257535e267d42e463cd85b6bd
 replicas:
-  0: localhost:26001
+  0: localhost:25001
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 061bde798f29b210d7e794b90eb2fe8e7a43aae3ce2306d36880d104de203e9d
-  authority: 04cf7954326a2d8df3c0eb4610e950b319c1e1daf95086afdd77fa49c3c1d6f7
+  nonce: e4acd96affd76ec41f5384df7a84644a7a43aae3ce2306d36880d104de203e9d
+  authority: 7784586696920ed14b27e547ef75cdbe82241a6aa46625ba7a78dc1e55f82f5d
   keys:
-    0: ab7d147b375610e412470f0017f29bc89647146d12f61ef88d857fc0be704b7c
+    0: 633d1c660d2e3d6eee7ada9f7b33a35fe63d9ce4a405f139c04435b3013e0ae4
   parties: acme
   operators: acme
 rules:

@@ -14,6 +14,7 @@ import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
@@ -42,6 +43,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -129,7 +131,16 @@ final class FormatSamples {
                 new TransferMessage.FoundChunk(2, 3, TEXT),
                 new TransferMessage.Gone(2),
                 new TransferMessage.AskLinks(1),
-                new TransferMessage.FoundLinks(configurations()));
+                new TransferMessage.FoundLinks(configurations()),
+                new TransferMessage.SignedRuling(ruling()),
+                new TransferMessage.BatchFinished(2, 1, /* isCheckpointed= */ true));
+    }
+
+    private static ByteString ruling() {
+        Breaker breaker = new Breaker(2, "service", "Handler", Optional.of(CLIENT.id()));
+        return new Ruling(GENESIS.groupId(), 0, 2, 0, Optional.of(breaker))
+                .signedBy(REPLICAS.get(1))
+                .encode();
     }
 
     static List<LogRecord> records() {

@@ -92,7 +92,9 @@ public class CircuitBreakerIT {
                 return (long) rows.size();
             });
             service.query(Forecast.class, forecast -> debtAfter(forecast.months()));
-            service.action(Remind.class, (remind, call) -> call.afterRunningTime(Duration.ZERO, new Reminder(remind.months())));
+            service.action(
+                    Remind.class,
+                    (remind, call) -> call.afterRunningTime(Duration.ZERO, new Reminder(remind.months())));
             service.timer(Reminder.class, (reminder, call) -> count.set(debtAfter(reminder.months())));
         }
 

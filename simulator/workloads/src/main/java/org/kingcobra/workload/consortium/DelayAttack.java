@@ -482,7 +482,9 @@ final class DelayAttack {
             service.query(CountChores.class, (count, call) -> done.get());
             service.action(Flood.class, (flood, call) -> {
                 for (int i = 0; i < CHORES_AT_ONCE; i++) {
-                    call.advanced().inQueueOf("chores-" + i % flood.queues()).afterRunningTime(Duration.ofSeconds(i / 2 % 2), flood);
+                    call.advanced()
+                            .inQueueOf("chores-" + i % flood.queues())
+                            .afterRunningTime(Duration.ofSeconds(i / 2 % 2), flood);
                 }
             });
             service.timer(Flood.class, (flood, call) -> {
