@@ -54,8 +54,14 @@ class GuaranteesTest {
     @Test
     void eachNamedTestExistsAndIsNotNightly() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String module :
-                List.of("bft-core", "simulator", "cli/server", "simulator/workloads", "bench", "cli/launcher")) {
+        for (String module : List.of(
+                "bft-core/protocol",
+                "bft-core",
+                "simulator",
+                "cli/server",
+                "simulator/workloads",
+                "bench",
+                "cli/launcher")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
                 files.forEach(sources::add);
             }

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.internal.runtime.HandlerWatchdog;
 
 /**
  * Ends a replica's process some time after an {@link OutOfMemoryError} in any thread.
@@ -16,8 +18,8 @@ import java.util.concurrent.locks.LockSupport;
  * launchers raise {@code SoftRefLRUPolicyMSPerMB}, so that an idle process does not lose it. The watching thread allocates nothing.
  */
 final class HeapGuard {
-    /** Longer than the default limit of a handler whose time goes to the garbage collector. */
-    private static final Duration GRACE = Duration.ofSeconds(60);
+    /** The grace, in limits of CPU time. It exceeds the limit of a handler whose time goes to the garbage collector. */
+    private static final int LIMITS_PER_GRACE = 6;
 
     private static final long POLL_NANOS = 500_000_000;
 
@@ -33,7 +35,13 @@ final class HeapGuard {
 
     /** Guards this process from now on. */
     static void start() {
-        start(GRACE);
+        int limitSeconds;
+        try {
+            limitSeconds = HandlerWatchdog.Limit.configured(1).seconds();
+        } catch (GroupStartException invalidSetting) {
+            return; // The replica reports it, and does not start.
+        }
+        start(Duration.ofSeconds(limitSeconds).multipliedBy(LIMITS_PER_GRACE));
     }
 
     static void start(Duration grace) {

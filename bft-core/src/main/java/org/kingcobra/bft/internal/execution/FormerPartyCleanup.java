@@ -51,12 +51,17 @@ final class FormerPartyCleanup {
     }
 
     /** Removes the first sweep, and returns its next step, which puts it back unless it is done. So a sweep whose step throws ends. */
-    Optional<Runnable> takeStep(MountedServices services) {
+    Optional<Runnable> takeStep(MountedServices services, RequestTracker requests) {
         Optional<Map.Entry<String, Sweep>> first =
                 Optional.ofNullable(open.view().firstEntry());
         first.ifPresent(entry -> open.remove(entry.getKey()));
         return first.filter(entry -> parties.hasLeft(entry.getValue().party())).map(entry -> () -> {
             Sweep sweep = entry.getValue();
+            requests.admit(
+                    sweep.service(),
+                    "cleanup " + sweep.map(),
+                    Optional.empty(),
+                    () -> "the cleanup of the map " + sweep.map() + " of the service " + sweep.service());
             services.typed(sweep.service())
                     .flatMap(service -> service.sweep(sweep.map(), parties.accountOf(sweep.party()), sweep.next()))
                     .ifPresent(next ->

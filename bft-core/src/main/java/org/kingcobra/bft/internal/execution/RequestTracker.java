@@ -22,9 +22,6 @@ import org.kingcobra.bft.status.Breaker;
  * Nothing here is replicated state.
  */
 final class RequestTracker {
-    /** Begins the handler name of the guard of a type of events. */
-    static final String GUARD = "guard ";
-
     private static final String LIBRARY = "a request that no service handles";
 
     private final WriteChecksum writes;
@@ -114,11 +111,10 @@ final class RequestTracker {
         observer.entered(service.equals(CoreState.NAME) ? Optional.empty() : Optional.of(run), description);
     }
 
-    /** A query is declined for all clients, or each new key could restart the replica. A guard has no ordered form to fall back on. */
+    /** A query or a guard is declined for all clients, or each new key could restart the replica. Followers of events then poll. */
     private boolean isDeclined(Breaker run) {
         for (Breaker hung : declinedQueries.get()) {
-            if (hung.equals(run)
-                    || (!run.handler().startsWith(GUARD) && hung.forAllClients().equals(run.forAllClients()))) {
+            if (hung.forAllClients().equals(run.forAllClients())) {
                 return true;
             }
         }

@@ -2,7 +2,10 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.common.primitives.Ints;
 import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -90,6 +93,12 @@ public final class HandlerWatchdog implements HandlerObserver {
 
     private record Running(Optional<Breaker> run, Supplier<String> description, Thread thread) {}
 
+    /** The time of a handler, by samples: each look after the first counts as a second. */
+    private static final class Usage {
+        long seconds = -1;
+        double cpuSeconds;
+    }
+
     /** Carries the stack of a handler into the log. It is never thrown. */
     private static final class HandlerStack extends Exception {
         HandlerStack(Thread thread) {
@@ -118,10 +127,11 @@ public final class HandlerWatchdog implements HandlerObserver {
     private final Owner owner;
     private final Logger log;
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
+    private final Map<Breaker, Usage> ofBatch = new HashMap<>();
     private @Nullable ScheduledExecutorService timer;
     private @Nullable Running seen;
-    private long seconds;
-    private long seenCpuNanos;
+    private OptionalLong seenCpuNanos = OptionalLong.empty();
+    private Usage ofSingleRun = new Usage();
     private long limitedSeconds;
     private volatile boolean isStopped;
 
@@ -213,27 +223,47 @@ public final class HandlerWatchdog implements HandlerObserver {
     @SuppressWarnings("ReferenceEquality") // Each run of a handler has its own object.
     void onSecond() {
         Running now = running.get();
-        seconds = now == seen ? seconds + 1 : 0;
+        OptionalLong cpuNanosBefore =
+                now != null && seen != null && now.thread() == seen.thread() ? seenCpuNanos : OptionalLong.empty();
+        seenCpuNanos = OptionalLong.empty();
+        if (now != seen) {
+            ofSingleRun = new Usage();
+        }
         seen = now;
-        if (now == null || now == GIVEN_UP || seconds == 0) {
+        if (now == null || now == GIVEN_UP) {
             return;
         }
-        if (seconds == 1) { // Most handlers end before, and never load the classes that measure CPU time.
-            seenCpuNanos = limit.cpuNanos().applyAsLong(now.thread());
+        Usage used = usageOf(now);
+        if (++used.seconds
+                == 0) { // Most handlers end before the next look, and never load the classes that measure CPU time.
+            return;
         }
-        if (seconds % REPEAT_SECONDS == FIRST_REPORT_SECONDS) {
+        long cpuNanos = limit.cpuNanos().applyAsLong(now.thread());
+        seenCpuNanos = OptionalLong.of(cpuNanos);
+        used.cpuSeconds +=
+                cpuNanosBefore.isPresent() ? (cpuNanos - cpuNanosBefore.getAsLong()) / 1e9 * limit.sharers() : 1;
+        if (used.seconds % REPEAT_SECONDS == FIRST_REPORT_SECONDS) {
             log.warn(
                     "{} has been running {} for {} s, and does nothing else until that ends",
                     subject,
                     SafeText.line(now.description().get()),
-                    seconds,
+                    used.seconds,
                     new HandlerStack(now.thread()));
         }
         double allowed = limit.seconds() * now.run().map(owner::limitFactor).orElse(0.0);
-        double cpuSeconds = 1 + (limit.cpuNanos().applyAsLong(now.thread()) - seenCpuNanos) / 1e9 * limit.sharers();
         limitedSeconds += allowed > 0 ? 1 : 0;
-        if (allowed > 0 && seconds >= allowed && (cpuSeconds >= allowed || seconds >= WAITING_FACTOR * allowed)) {
-            giveUp(now, "has run for " + seconds + " s");
+        if (allowed > 0
+                && used.seconds >= allowed
+                && (used.cpuSeconds >= allowed || used.seconds >= WAITING_FACTOR * allowed)) {
+            giveUp(now, "has run for " + used.seconds + " s");
         }
+    }
+
+    /** The runs of one handler for one client in one batch count together. Otherwise many short ones could stop the group for hours. */
+    private Usage usageOf(Running now) {
+        Optional<Breaker> inBatch = now.run().filter(run -> run.batch() > 0);
+        inBatch.ifPresent(run -> ofBatch.keySet().removeIf(other -> other.batch() != run.batch()));
+        return inBatch.map(run -> ofBatch.computeIfAbsent(run, unused -> new Usage()))
+                .orElse(ofSingleRun);
     }
 }

@@ -192,10 +192,13 @@ class CircuitBreakerTest {
         plan(BOB, breaker("PlanLoan"));
         assertFalse(executor.wouldConvict(accusationOfAnotherHead()));
 
-        int logBatches = 2 * ExecutionLimits.SEQUENTIAL.checkpointInterval() + ExecutionLimits.SEQUENTIAL.window();
-        for (int batch = 1; batch < logBatches; batch++) {
+        ExecutionLimits rules = ExecutionLimits.SEQUENTIAL;
+        long logBatches = 3L * rules.checkpointInterval() + rules.window() + rules.deferralBytesMax() / 2_048;
+        for (int batch = 2; batch < logBatches; batch++) {
             executor.apply(new DecidedBatch(executor.sequence() + 1, List.of()));
         }
+        plan(BOB);
+        assertFalse(executor.wouldConvict(accusationOfAnotherHead()));
         plan(BOB);
 
         assertTrue(executor.wouldConvict(accusationOfAnotherHead()));

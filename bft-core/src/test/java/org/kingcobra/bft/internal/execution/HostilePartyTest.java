@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -556,6 +559,23 @@ class HostilePartyTest {
                     executor.storage().usedBytes());
         }
         assertEquals(ofAcme, as("acme").usage().get(0).storedBytes());
+    }
+
+    @Test
+    void theCleanupAfterAPartyRunsUnderACircuitBreaker() {
+        List<String> handlers = new ArrayList<>();
+        executor.observedBy(new HandlerObserver() {
+            @Override
+            public void entered(Optional<Breaker> run, Supplier<String> description) {
+                run.ifPresent(each -> handlers.add(each.service() + ": " + each.handler()));
+            }
+        });
+        decide(authority -> authority.expel("delta", OptionalInt.of(3), /* mayLowerF= */ false));
+        decide(authority -> authority.freeStorage("delta", "shared", "texts"));
+
+        group.advance(Duration.ofSeconds(1));
+
+        assertTrue(handlers.contains("shared: cleanup texts"), handlers::toString);
     }
 
     @Test

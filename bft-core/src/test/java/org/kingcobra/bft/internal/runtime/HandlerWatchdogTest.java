@@ -8,6 +8,7 @@ import com.google.common.base.Throwables;
 import com.google.common.reflect.Reflection;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -126,6 +127,32 @@ class HandlerWatchdogTest {
         assertThrows(VirtualMachineError.class, () -> runCommandTimerAndQuery(12));
 
         assertEquals(List.of("PlanLoan in batch 1 has run for 10 s"), givenUp);
+    }
+
+    private void runBatchOfPlans(int count, int seconds) {
+        RequestedOperation plan =
+                new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new PlanLoan(seconds)));
+        long batch = executor.sequence() + 1;
+        long first = (batch - 1) * count + 1;
+        executor.apply(new DecidedBatch(
+                batch,
+                List.of(new EnvelopeSigner(GENESIS.groupId(), CLIENT)
+                        .sign(first, first, Collections.nCopies(count, plan)))));
+    }
+
+    @Test
+    void theRunsOfOneHandlerForOneClientCountTogetherWithinABatch() {
+        assertThrows(VirtualMachineError.class, () -> runBatchOfPlans(20, 2));
+
+        assertEquals(List.of("PlanLoan in batch 1 has run for 10 s"), givenUp);
+    }
+
+    @Test
+    void theTimeOfAHandlerStartsAnewInEachBatch() {
+        IntStream.range(0, 5).forEach(batch -> runBatchOfPlans(2, 2));
+
+        assertEquals(List.of(), givenUp);
+        assertEquals(5, lines.size());
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.kingcobra.bft.internal.archive.history.HistoryReplay;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
+import org.kingcobra.bft.internal.runtime.LimitedReplay;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
@@ -132,7 +133,7 @@ final class StoredLedger {
                 .findFirst()
                 .orElseThrow(() -> new IOException("the group has no ledger"));
         StoredGroup.Restored state =
-                all.isPresent() ? stored.restore(all.get()) : stored.restoreCheckpoint(List.of(ledger));
+                all.isPresent() ? LimitedReplay.restore(stored, all.get()) : stored.restoreCheckpoint(List.of(ledger));
         if (state.executor().sequence() < stored.sequence()) {
             warnings.accept("read up to batch " + state.executor().sequence() + " of " + stored.sequence()
                     + (all.isPresent()

@@ -214,7 +214,8 @@ final class RunawayHandlers implements Observer {
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
             int asked = replicaId;
             if (!group.isByzantine(asked) && isWaiting(asked)) {
-                ask(asked, BackupRequest.newBuilder().setConfiguration(0)).ifPresent(own -> responses.put(asked, own));
+                ask(asked, ClientId.AUTHORITY, BackupRequest.newBuilder().setConfiguration(0))
+                        .ifPresent(own -> responses.put(asked, own));
             }
         }
         Optional<BreakerPoll> poll = responses.keySet().stream()
@@ -254,19 +255,20 @@ final class RunawayHandlers implements Observer {
         for (ClientId key : authority.keys().subList(0, authority.threshold())) {
             ByteString approval = ruling.signedBy(authorityKeys.apply(key)).encode();
             for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-                var unused = ask(replicaId, BackupRequest.newBuilder().setApproval(approval));
+                var unused = ask(replicaId, key, BackupRequest.newBuilder().setApproval(approval));
             }
         }
     }
 
-    private Optional<BackupResponse> ask(int replicaId, BackupRequest.Builder request) {
+    private Optional<BackupResponse> ask(int replicaId, ClientId key, BackupRequest.Builder request) {
         SimReplica replica = group.replica(replicaId);
         BackupResponse[] response = {null};
         if (replica.hears()) {
             group.guard(
                     replicaId,
                     replica,
-                    () -> response[0] = replica.answerBackup(request.build()).build());
+                    () -> response[0] =
+                            replica.answerBackup(key, request.build()).build());
         }
         return Optional.ofNullable(response[0]);
     }

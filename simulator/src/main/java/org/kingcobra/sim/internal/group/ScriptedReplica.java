@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.node.replica.ReplicaNode;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimDisk;
@@ -135,7 +136,7 @@ public final class ScriptedReplica {
     }
 
     public BackupResponse.Builder answerBackup(BackupRequest request) {
-        BackupResponse.Builder response = replica.answerBackup(request);
+        BackupResponse.Builder response = replica.answerBackup(ClientId.AUTHORITY, request);
         return request.hasConfiguration() ? response.addAllServices(record().services()) : response;
     }
 

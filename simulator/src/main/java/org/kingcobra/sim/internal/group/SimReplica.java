@@ -49,6 +49,7 @@ import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.sim.check.Violation;
@@ -491,8 +492,8 @@ final class SimReplica {
     }
 
     /** Answers the authority at once, because a backup blocks while it asks. */
-    BackupResponse.Builder answerBackup(BackupRequest request) {
-        BackupResponse.Builder response = node().answerBackup(-1, request, clock.nowMicros());
+    BackupResponse.Builder answerBackup(ClientId key, BackupRequest request) {
+        BackupResponse.Builder response = node().answerBackup(-1, key, request, clock.nowMicros());
         wakeLater(); // Otherwise the idle time counts as a pause, and renews no quota.
         return response;
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
@@ -35,7 +36,10 @@ public final class OpenBreakers {
         entries = space.map("breakers", Codec.STRING, RecordCodec.of(Entry.class));
         lastOpenedAt = space.cell("breakers-opened-at", Codec.LONG, 0L);
         liftedUpTo = space.cell("breakers-lifted", Codec.LONG, 0L);
-        logBatches = 2L * rules.checkpointInterval() + rules.window();
+        // A replica that does not know of the breaker may also defer its checkpoints, which lengthens its log.
+        logBatches = 3L * rules.checkpointInterval()
+                + rules.window()
+                + rules.deferralBytesMax() / OrderSettings.BATCH_OVERHEAD_BYTES;
     }
 
     /** A digest that also covers the breakers of a batch. Without breakers it is the given one. */

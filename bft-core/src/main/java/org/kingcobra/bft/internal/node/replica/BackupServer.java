@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.LinkMark;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
@@ -44,14 +45,14 @@ final class BackupServer {
     }
 
     /** The asker is a replica id, or a negative number for a key of the authority. Beyond its quota the response is empty. */
-    BackupResponse.Builder answer(int asker, BackupRequest request, long nowMicros) {
+    BackupResponse.Builder answer(int asker, ClientId key, BackupRequest request, long nowMicros) {
         BackupResponse.Builder response = BackupResponse.newBuilder().setNumber(request.getNumber());
         if (!responses.take(asker, 1, nowMicros)) {
             return response;
         }
         Ruling.Signed.decode(request.getApproval()).ifPresent(approval -> {
-            breakers.onApproval(approval);
-            breakers.signersOf(approval.ruling()).forEach(key -> response.addApprovers(key.key()));
+            breakers.onApproval(key, approval);
+            breakers.signersOf(approval.ruling()).forEach(signer -> response.addApprovers(signer.key()));
         });
         if (request.hasConfiguration()) {
             breakers.rulingsAfter(order.stableSequence()).forEach(signed -> response.addRulings(signed.encode()));

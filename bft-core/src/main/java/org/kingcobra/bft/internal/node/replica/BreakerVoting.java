@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -229,12 +230,10 @@ public final class BreakerVoting {
         }
     }
 
-    /** On one approval of the authority: count it. */
-    void onApproval(Signed approval) {
-        if (approval.signatures().size() == 1
-                && executor.get()
-                        .configuration()
-                        .isAuthorityKey(approval.signatures().firstKey())) {
+    /** On one approval of the authority: count it. Only its signer may send it, or anybody could displace it by an older one. */
+    void onApproval(ClientId sender, Signed approval) {
+        if (approval.signatures().keySet().equals(Set.of(sender))
+                && executor.get().configuration().isAuthorityKey(sender)) {
             collect(approval);
         }
     }

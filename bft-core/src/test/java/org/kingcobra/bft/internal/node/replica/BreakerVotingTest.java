@@ -47,11 +47,15 @@ class BreakerVotingTest {
     }
 
     private void approve(Ruling ruling, Identity key, int... replicas) {
-        BackupRequest request = BackupRequest.newBuilder()
-                .setApproval(ruling.signedBy(key).encode())
-                .build();
+        send(ruling.signedBy(key), key, replicas);
+    }
+
+    private void send(Ruling.Signed approval, Identity sender, int... replicas) {
+        BackupRequest request =
+                BackupRequest.newBuilder().setApproval(approval.encode()).build();
         IntStream.of(replicas)
-                .forEach(id -> group.replica(id).guarded(node -> node.answerBackup(-1, request, group.nowMicros())));
+                .forEach(id -> group.replica(id)
+                        .guarded(node -> node.answerBackup(-1, sender.id(), request, group.nowMicros())));
         group.pass(PAUSE_MICROS);
     }
 
@@ -127,6 +131,7 @@ class BreakerVotingTest {
         restart(0, 1, 2);
 
         approve(voteOf(0), Identities.wellKnown("stranger"), 0, 1, 2);
+        send(voteOf(0).signedBy(InMemoryGroup.AUTHORITY), Identities.wellKnown("stranger"), 0, 1, 2);
         assertEquals(List.of(), breakersAt(0));
         approve(voteOf(0), InMemoryGroup.AUTHORITY, 0);
         restart(3);

@@ -83,6 +83,9 @@ final class InMemoryGroup {
     /** The size of a log's segments, which also limits the batches that it retains for lagging peers. */
     int segmentBytes = 1_000;
 
+    /** The work that each command of the service counts. */
+    long stepsPerCommand;
+
     private long nowMicros = 1;
     private long operations;
     private long starts;
@@ -135,6 +138,7 @@ final class InMemoryGroup {
                 if (command.payload().equals(LONG)) {
                     return Reply.done(LONG_RESULT);
                 }
+                space.work().spend(stepsPerCommand);
                 count.set(count.get() + (at.miscounts ? 2 : 1));
                 // The ballast has another length each time, as in most states.
                 return Reply.done(count.get() + "!".repeat(ballast.isEmpty() ? 0 : (int) (count.get() % 7)));
@@ -322,10 +326,22 @@ final class InMemoryGroup {
         }
 
         void start(Durability durability) {
+            boot(durability);
+            settle();
+        }
+
+        /** Starts the replica, and runs it only until it reports the end of its replay. */
+        void replay() {
+            boot(Durability.DURABLE);
+            while (node().isReplaying() && syncIfAsked()) {
+                guarded(running -> running.settle(nowMicros));
+            }
+        }
+
+        private void boot(Durability durability) {
             Boot start = read(durability).orElseThrow();
             node = Optional.of(new ReplicaNode(config(), this, start));
             node().start(nowMicros);
-            settle();
         }
 
         /** Cuts the power. The given percentage of the unsynced bytes survives. */

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
@@ -253,5 +255,19 @@ class ReplicaNodeTest {
                 new ClientInstance(Identities.wellKnown("reader").id(), 0), 1);
         node.read(new PendingReads.ReadRequest(id, 0, Optional.of(query), answers::add), 0);
         return answers.stream().findFirst();
+    }
+
+    @Test
+    void theReplayOfACostlyLogIsCompleteWhenTheReplicaReportsItsEnd() {
+        InMemoryGroup costly = new InMemoryGroup(4);
+        costly.stepsPerCommand = EnvelopeWork.CLIENT_STEPS_MAX / 2;
+        IntStream.range(0, 4).forEach(id -> costly.replica(id).start(Durability.DURABLE));
+        costly.ask(3);
+        assertEquals(3, costly.replica(0).sequence());
+
+        costly.replica(0).crash(100);
+        costly.replica(0).replay();
+
+        assertEquals(3, costly.replica(0).sequence());
     }
 }

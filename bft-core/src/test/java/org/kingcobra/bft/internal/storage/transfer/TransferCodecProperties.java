@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -46,6 +47,9 @@ class TransferCodecProperties {
                         .as((sequence, summary, chunks) -> new TransferMessage.FoundManifest(
                                 sequence, new Manifest(summary, chunks.size(), chunks))),
                 sequences.map(TransferMessage.Gone::new),
+                bytes.map(TransferMessage.SignedRuling::new),
+                Combinators.combine(sequences, indices, Arbitraries.of(true, false))
+                        .as(TransferMessage.BatchFinished::new),
                 Combinators.combine(sequences, indices).as(TransferMessage.AskChunk::new),
                 Combinators.combine(sequences, indices, bytes).as(TransferMessage.FoundChunk::new));
     }
@@ -54,7 +58,7 @@ class TransferCodecProperties {
     @Example
     void everyKindOfMessageHasAnEncodingAndAHandler() {
         ByteString bytes = ByteString.copyFromUtf8("bytes");
-        List<TransferMessage> samples = List.of(
+        List<TransferMessage> ofTransfer = List.of(
                 new TransferMessage.AskCheckpoint(),
                 new TransferMessage.NewestCheckpoint(Optional.of(STATE.checkpoint())),
                 new TransferMessage.AskManifest(8),
@@ -64,12 +68,20 @@ class TransferCodecProperties {
                 new TransferMessage.Gone(8),
                 new TransferMessage.AskLinks(1),
                 new TransferMessage.FoundLinks(bytes));
+        // BreakerVotingTest covers their handler.
+        List<TransferMessage> ofBreakers = List.of(
+                new TransferMessage.SignedRuling(bytes),
+                new TransferMessage.BatchFinished(8, 1, /* isCheckpointed= */ true));
+        List<TransferMessage> samples =
+                Stream.concat(ofTransfer.stream(), ofBreakers.stream()).toList();
         assertEquals(
                 Set.of(TransferMessage.class.getPermittedSubclasses()),
                 samples.stream().map(Object::getClass).collect(Collectors.toSet()));
         StateTransfer transfer = new StateTransfer(Snapshots.MEMBERSHIP, 3, Snapshots.SETTINGS);
         for (TransferMessage sample : samples) {
             assertEquals(Optional.of(sample), TransferCodec.decode(TransferCodec.encode(sample)));
+        }
+        for (TransferMessage sample : ofTransfer) {
             assertDoesNotThrow(() -> transfer.received(0, sample, 1), sample::toString);
         }
     }
