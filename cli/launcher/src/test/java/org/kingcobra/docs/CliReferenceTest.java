@@ -29,7 +29,7 @@ class CliReferenceTest {
             <!-- CliReferenceTest generates this page. Change the help of a command, and run .ci/renew. -->
 
             This page has the text of `kingcobra help COMMAND` for each command.
-            [Statuses](statuses.md#exit-codes) has the exit statuses, and [command output](command-output.md) has the JSON fields.
+            [Statuses](statuses.md#exit-codes) has the exit statuses, and [command output](client-commands.md#command-output-and-json-fields) has the JSON fields.
             [Client commands](client-commands.md) lists the commands of `client` and `gateway`.
             """;
 

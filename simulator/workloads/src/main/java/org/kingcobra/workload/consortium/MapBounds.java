@@ -10,7 +10,7 @@ import org.kingcobra.bft.internal.storage.store.RunMap.RangeUsage;
 /**
  * Checks {@code bounded-resources} for stored maps. A map that never flushes or merges still answers correctly, and
  * fills the heap or the disk only after months. So each batch is held against the table in
- * docs/explanation/performance.md, scaled to pages of at most 8 KiB.
+ * docs/internals/storage.md, scaled to pages of at most 8 KiB.
  */
 final class MapBounds {
     private MapBounds() {}

@@ -7,7 +7,7 @@
  *
  * <p>Replicas compare their states by page digests, so they must produce identical pages. Compaction therefore runs
  * deterministically between batches, as in TigerBeetle, and not on a background thread. See
- * {@code docs/explanation/performance.md}. This package is internal and may change in any release.
+ * {@code docs/internals/storage.md}. This package is internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.bft.internal.storage.store;
