@@ -275,6 +275,8 @@ class BulkWorkTest {
 
     @Test
     void theGuideShowsThisCode() throws IOException {
-        ClientCodeTest.assertGuideShowsCode(PAGE, BulkWorkTest.class);
+        String page = Files.readString(Path.of("../..", PAGE));
+
+        ClientCodeTest.assertShowsCode(page.substring(page.indexOf("\n## Bulk work")), BulkWorkTest.class);
     }
 }

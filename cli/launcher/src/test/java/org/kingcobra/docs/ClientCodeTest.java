@@ -220,14 +220,10 @@ class ClientCodeTest {
 
     @Test
     void theGuideShowsThisCode() throws IOException {
-        assertGuideShowsCode("docs/how-to/test-client-code.md", ClientCodeTest.class);
+        assertShowsCode(Files.readString(Path.of("../../docs/how-to/test-client-code.md")), ClientCodeTest.class);
     }
 
     /** The Java blocks of the page must be the marked parts of the test's source. */
-    static void assertGuideShowsCode(String page, Class<?> test) throws IOException {
-        assertShowsCode(Files.readString(Path.of("../..", page)), test);
-    }
-
     static void assertShowsCode(String markdown, Class<?> test) throws IOException {
         Path source = Path.of("src/test/java/" + test.getName().replace('.', '/') + ".java");
         assertEquals(

@@ -52,9 +52,10 @@ public record ReleaseHistory(List<ServiceCode> releases) {
             next.add(code);
         }
         if (!refusals.isEmpty()) {
-            throw new GroupStartException("replica " + replicaId + " does not start: "
-                    + String.join(". Also, ", refusals)
-                    + ". Its files are kept, and the previous release still starts. See docs/how-to/release-a-change.md");
+            throw new GroupStartException(
+                    "replica " + replicaId + " does not start: "
+                            + String.join(". Also, ", refusals)
+                            + ". Its files are kept, and the previous release still starts. See docs/how-to/release-a-change.md");
         }
         return new ReleaseHistory(List.copyOf(next));
     }
