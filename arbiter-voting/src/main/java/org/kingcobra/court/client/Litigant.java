@@ -37,6 +37,8 @@ import org.kingcobra.market.TypeId;
  * It stores nothing, so it can restart at any time. {@code TypedMarket.serve} runs one for its seller.
  * A litigant that decides each step by hand calls {@link #contest} and {@link #proceed}, and sends {@link Concede} or
  * {@link Appeal} itself. This program never offers or accepts a split.
+ * A portal's user, from {@link Client#as}, has no connection that could wake this program. The methods that run in the background then
+ * fail with {@link UnsupportedOperationException}, so call {@link #step} instead, for example whenever the user opens a page.
  * If the key is replaced between a commitment and its nonce, that step times out, and all arbiters vote.
  *
  * <pre>{@code

@@ -90,6 +90,20 @@ class UntrustedClientsIT {
         }
     }
 
+    /** Each refusal doubles the delay before the next attempt, so the last one is still remembered after the permit. */
+    @Test
+    void aRefusalFromBeforeThePermitFailsNoLaterCall() {
+        Identity latecomer = Identities.generate();
+        try (Client client = Clients.connect(config, latecomer)) {
+            for (int refusal = 0; refusal < 6; refusal++) {
+                assertThrows(ClientNotPermittedException.class, client::awaitConnected);
+            }
+            authority.permit(latecomer);
+
+            assertTrue(untyped(client).execute(Chronicle.TAG, Chronicle.time()).isDone());
+        }
+    }
+
     @Test
     void aRevokedClientIsDisconnected() throws IOException {
         Identity key = listed();

@@ -231,8 +231,9 @@ public final class StandardServices {
     static List<Mount> mounts(Map<String, String> initial, String added) throws UsageException {
         Map<String, String> settings = added.equals("none") ? initial : extend(initial, added);
         if (!areStandard(settings)) {
-            throw new UsageException(SafeText.line("the service settings in group.yaml are wrong: expected "
-                    + settingNames(chosen(settings)) + " and names like SERVICE.NAME, got " + settings.keySet()));
+            throw new UsageException(SafeText.line("the group's service settings are wrong: expected "
+                    + settingNames(chosen(settings)) + ", and optionally " + MARKET_ASSET + ", "
+                    + IdempotencyService.BUDGET_SETTING + " and names like SERVICE.NAME, got " + settings.keySet()));
         }
         List<Mount> mounts = new ArrayList<>();
         for (Standard each : chosen(settings)) {

@@ -38,6 +38,7 @@ final class PeerLink {
     private final ArrayDeque<Connection> connections = new ArrayDeque<>();
     private volatile Optional<Connection> current = Optional.empty();
     private volatile String problem = "";
+    private volatile long failedNanos = System.nanoTime();
     /** Why each address has failed since the last connection. */
     private final Map<Address, String> failures = new LinkedHashMap<>();
 
@@ -70,6 +71,11 @@ final class PeerLink {
      */
     String problem() {
         return problem;
+    }
+
+    /** When a connection or an attempt last failed, by {@link System#nanoTime}. */
+    long failedNanos() {
+        return failedNanos;
     }
 
     boolean isEnded() {
@@ -155,6 +161,7 @@ final class PeerLink {
         if (current.isEmpty() && !isEnded) {
             boolean isNew = !reason.equals(failures.put(address, reason));
             problem = failures.getOrDefault(addresses.get(0), reason);
+            failedNanos = System.nanoTime();
             if (isNew) {
                 transport.unreachable(this, address, reason);
             }
@@ -187,6 +194,7 @@ final class PeerLink {
             current = Optional.ofNullable(connections.peekLast());
             isStale = current.isPresent(); // An older connection may lead to a process that is gone.
             problem = current.isEmpty() ? reason : "";
+            failedNanos = System.nanoTime();
             current.ifPresentOrElse(older -> transport.linked(this, older), () -> transport.unlinked(this, reason));
             dialIfNeeded();
         }

@@ -179,6 +179,14 @@ public final class Transport implements AutoCloseable {
         return links.get(replicaId).stream().findFirst().map(PeerLink::problem).orElse("");
     }
 
+    /** When the link to a replica last failed, by {@link System#nanoTime}, or empty if its {@link #problem} is another. */
+    public Optional<Long> failedNanos(int replicaId, String reason) {
+        return links.get(replicaId).stream()
+                .findFirst()
+                .filter(link -> link.problem().endsWith(reason))
+                .map(PeerLink::failedNanos);
+    }
+
     /** Whether a replica has refused the last connection, because this key is none of its peers. */
     public boolean isStrangerTo(int replicaId) {
         return problem(replicaId).endsWith(NO_PEER);

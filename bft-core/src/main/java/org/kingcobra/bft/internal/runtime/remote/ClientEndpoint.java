@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,9 +172,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             }
         }
         var unused = probe();
-        if (isRefused(ClientConnections.NOT_PERMITTED)) {
-            client().orElseThrow().failUnconnected(Long.MAX_VALUE);
-        }
+        refusedNanos(ClientConnections.NOT_PERMITTED).ifPresent(client().orElseThrow()::failUnconnectedCallsBefore);
         Duration next = Comparators.min(delay.multipliedBy(2), PROBE_DELAY_MAX);
         later(() -> pollAgain(firstProbe, next), next.toNanos());
     }
@@ -231,9 +230,13 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public void awaitConnected() {
-        Duration left =
-                timeout.minusNanos(System.nanoTime() - CallScope.current().startNanos());
-        await(left, () -> firstFree > 0 || isClosed || isRefused(ClientConnections.NOT_PERMITTED));
+        long startNanos = CallScope.current().startNanos();
+        BooleanSupplier isRefusedSinceStart = () -> refusedNanos(ClientConnections.NOT_PERMITTED)
+                .filter(nanos -> nanos >= startNanos)
+                .isPresent();
+        await(
+                timeout.minusNanos(System.nanoTime() - startNanos),
+                () -> firstFree > 0 || isClosed || isRefusedSinceStart.getAsBoolean());
         if (isClosed) {
             throw new GroupClosedException();
         } else if (firstFree == 0) {
@@ -265,13 +268,21 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         return wasSuspended && isRefused(ClientConnections.SUSPENDED);
     }
 
-    /** Up to 2f replicas may lack a permit that was just acknowledged, so n-f replicas must refuse the key. */
     private boolean isRefused(String reason) {
+        return refusedNanos(reason).isPresent();
+    }
+
+    /**
+     * The latest time since which n-f replicas have refused the key. Fewer would not do, because up to 2f may lack a permit that was just
+     * acknowledged. The refusals say nothing about a later call, because the key may have been permitted in between.
+     */
+    private Optional<Long> refusedNanos(String reason) {
         Configuration newest = configurations().newest();
-        long refusals = newest.voters().stream()
-                .filter(replicaId -> transport.problem(replicaId).endsWith(reason))
-                .count();
-        return refusals >= newest.size().responsive();
+        return newest.voters().stream()
+                .flatMap(replicaId -> transport.failedNanos(replicaId, reason).stream())
+                .sorted(Comparator.reverseOrder())
+                .skip(newest.size().responsive() - 1)
+                .findFirst();
     }
 
     private String describe(int replicaId) {
