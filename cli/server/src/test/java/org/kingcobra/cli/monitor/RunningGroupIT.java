@@ -40,6 +40,8 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.Breaker;
+import org.kingcobra.bft.status.BreakerStatus;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.ReplicaFault;
@@ -171,7 +173,7 @@ class RunningGroupIT {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** This group has one owner, so the test announces a party and a conviction to the meters. */
+    /** This healthy group has one owner, so the test announces a party, a conviction and breakers to the meters. */
     private static String scrapeOfAParty(ReplicaMetrics metrics) {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new ReplicaMeters(Reflection.newProxy(ReplicaMetrics.class, (proxy, method, arguments) -> {
@@ -180,6 +182,10 @@ class RunningGroupIT {
                         method.invoke(metrics, arguments);
                         ((ReplicaMetrics.MetricsListener) arguments[0])
                                 .faultRecordKnown(new FaultRecord(List.of(), List.of(CONVICTION), 1));
+                        Breaker breaker = new Breaker(7, "shop", "Buy", Optional.empty());
+                        ((ReplicaMetrics.MetricsListener) arguments[0])
+                                .breakersKnown(
+                                        new BreakerStatus(List.of(breaker), Optional.of(breaker), List.of(breaker)));
                         return null;
                     }
                     return method.invoke(metrics, arguments);
