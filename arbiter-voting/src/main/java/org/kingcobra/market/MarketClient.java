@@ -62,7 +62,7 @@ public final class MarketClient {
         return client.submit(order);
     }
 
-    /** Subscribes to the new requests of a type that this client is to answer. See {@link Client#subscribe}. */
+    /** Subscribes to the new requests of a type that this client is to answer. See {@link Client#on}. */
     public Client.Subscription onRequests(TypeId type, Consumer<ServiceRequest> listener) {
         return client.on(RequestOpened.class, MarketEvents.subject(id()), event -> {
             if (event.request().terms().type().equals(type)) {
