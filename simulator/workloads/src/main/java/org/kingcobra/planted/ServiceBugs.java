@@ -345,8 +345,8 @@ final class ServiceBugs {
                         "the loser's fees pay the arbiters, and also go back to the loser",
                         new Edit(
                                 COURT + "Fees",
-                                "Deposit deposit = take(open, party);",
-                                "Deposit deposit = deposits.getOrDefault(new Payer(open.number(), party), Deposit.NONE);")),
+                                "Deposit deposit = take(open, litigant);",
+                                "Deposit deposit = deposits.getOrDefault(new Payer(open.number(), litigant), Deposit.NONE);")),
                 bug(
                         "verdict-handler-acts-for-another-client",
                         "a service gets its verdict as the client that took the last step, and could spend its coins",
