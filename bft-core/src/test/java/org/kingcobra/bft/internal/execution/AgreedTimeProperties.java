@@ -157,7 +157,7 @@ class AgreedTimeProperties {
         }
         long signed = begin;
         for (int step = 1; f > 0 && step < 400; step++) {
-            long micros = begin + 9 * step * SECOND;
+            long micros = begin + 9L * step * SECOND;
             time = time.after(0, micros, 10, 0);
             if (step % stepsPerReading == 0) {
                 signed = Math.min(micros, signed + 1_000L * signedEveryMillis);
