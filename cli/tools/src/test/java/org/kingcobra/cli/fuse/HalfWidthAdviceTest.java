@@ -80,18 +80,18 @@ class HalfWidthAdviceTest {
         assertTrue(faulty.advised(folder).at(BigDecimal.TEN).doubleValue() < 1);
     }
 
-    /** The faulty sensors read a constant in a run of rounds. The run of each begins {@code shift} rounds after the previous one's. */
+    /** The faulty sensors read a constant in a run of rounds. If all are faulty, the run of each begins 100 rounds after the previous one's. */
     @ParameterizedTest
     @CsvSource({
-        "5,1,1,0,400,0", // dead from the start
-        "3,1,1,9999,400,0", // an error code
-        "7,2,2,0,400,0", // two dead sensors
-        "5,1,1,0,3,0", // a short dropout
-        "4,1,4,0,20,100", // every sensor drops out in turn
-        "5,1,1,95,400,0" // frozen at a plausible value
+        "5,1,1,0,400", // dead from the start
+        "3,1,1,9999,400", // an error code
+        "7,2,2,0,400", // two dead sensors
+        "5,1,1,0,3", // a short dropout
+        "4,1,4,0,20", // every sensor drops out in turn
+        "5,1,1,95,400" // frozen at a plausible value
     })
-    void aDeadSensorDoesNotWidenTheAdvice(int sensors, int tau, int faulty, int code, int rounds, int shift)
-            throws IOException {
+    void aDeadSensorDoesNotWidenTheAdvice(int sensors, int tau, int faulty, int code, int rounds) throws IOException {
+        int shift = faulty == sensors ? 100 : 0;
         Recording healthy = new Recording(
                 400, sensors, tau, (round, sensor) -> 85 + 10 * Math.sin(round / 40.0) + 0.3 * noise.nextGaussian());
         Recording broken = healthy;

@@ -122,7 +122,7 @@ final class RunawayHandlers implements Observer {
         Boolean before = wasSlow.get(replicaId, run);
         boolean isSlow = before != null && forgetful.get(replicaId)
                 ? before
-                : !node.executor().configurationAt(run.batch()).votes(replicaId) || random.below(4) > 0;
+                : (!node.executor().configurationAt(run.batch()).votes(replicaId) || random.below(4) > 0);
         wasSlow.put(replicaId, run, isSlow);
         return isSlow;
     }
