@@ -74,8 +74,9 @@ class FaultyReplicasIT {
     private int answered;
     private long longestNanos;
 
+    /** A replica can hoard clock readings only in a long outage, which {@code OutageRuns} plays in virtual time. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "READING_HOARDER")
     @Tag("nightly")
     void theGroupGoesOnWithRightAnswers(Behavior behavior, @TempDir Path folder) {
         GroupOptions options =
@@ -107,7 +108,9 @@ class FaultyReplicasIT {
 
     /** A client's connection does not pass the links of a replica, so only an embedded one can be made to drop requests. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DROPS_REQUESTS")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"DROPS_REQUESTS", "READING_HOARDER"})
     @Tag("nightly")
     void overTls(Behavior behavior, @TempDir Path folder) throws InterruptedException {
         slowAnswers = ANSWERS;

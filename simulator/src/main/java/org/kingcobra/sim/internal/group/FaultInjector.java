@@ -204,12 +204,15 @@ final class FaultInjector {
         return crashes;
     }
 
-    /** Whether the fault budget allows this replica to become faulty. */
+    /**
+     * Whether the fault budget allows this replica to become faulty. One that has just got a new key counts as amnesiac without the
+     * budget's consent, so it may fail only if the others leave room for it.
+     */
     private boolean mayBecomeFaulty(int replicaId) {
+        int others = group.faultyReplicas() - (group.isFaulty(replicaId) ? 1 : 0);
         return beyondBudget
-                || group.isFaulty(replicaId)
-                || group.faultyReplicas()
-                        < group.identities().membership().size().f();
+                || (group.isByzantine(replicaId) && group.isFaulty(replicaId))
+                || others < group.identities().membership().size().f();
     }
 
     private void schedule(Fault fault) {

@@ -1,11 +1,13 @@
 package org.kingcobra.workload.market;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
@@ -33,11 +35,19 @@ final class FraudModel {
 
     private record RoundOf(ClientId sensor, Digest rules, long round) {}
 
-    /** The receiver of each redeemed slip and transferred coin, by coin and hop. */
-    private final Map<String, ClientId> paid = new HashMap<>(); // never iterated
+    private record Paid(ClientId receiver, long atMicros) {}
+
+    /** Each redeemed slip and transferred coin, by coin and hop. */
+    private final Map<String, Paid> paid = new HashMap<>(); // never iterated
 
     private final Map<RoundOf, Reading> ordered = new HashMap<>(); // never iterated
     private final List<Proven> proven = new ArrayList<>();
+    private final long retentionMicros;
+
+    /** @param retention the ledger keeps a payment for this long, and cannot prove a double spend without it */
+    FraudModel(Duration retention) {
+        this.retentionMicros = TimeUnit.MICROSECONDS.convert(retention);
+    }
 
     /** The frauds that were proven since the last call. */
     List<Proven> takeProven() {
@@ -47,17 +57,20 @@ final class FraudModel {
     }
 
     /** A receiver has brought a slip before its deadline. */
-    void redeemed(PaymentSlip slip, boolean isPaid) {
+    void redeemed(PaymentSlip slip, boolean isPaid, long nowMicros) {
         String coin = coinAndHop(slip.spend());
+        Paid other = paid.get(coin);
         if (isPaid) {
-            paid.put(coin, slip.receiver());
-        } else if (!paid.getOrDefault(coin, slip.receiver()).equals(slip.receiver())) {
+            transferred(slip.spend(), nowMicros);
+        } else if (other != null
+                && !other.receiver().equals(slip.receiver())
+                && nowMicros - other.atMicros() < retentionMicros) {
             proven.add(new Proven(slip.signer().asId(), coin));
         }
     }
 
-    void transferred(Spend spend) {
-        paid.put(coinAndHop(spend), spend.receiver());
+    void transferred(Spend spend, long nowMicros) {
+        paid.put(coinAndHop(spend), new Paid(spend.receiver(), nowMicros));
     }
 
     private static String coinAndHop(Spend spend) {

@@ -68,7 +68,7 @@ final class MarketModel implements Model {
     final RunningTime running;
     final RoutingModel routing = new RoutingModel(wrong);
     final RoundModel rounds = new RoundModel();
-    final FraudModel cheats = new FraudModel();
+    final FraudModel cheats;
     final CourtModel court;
 
     final TopicModel topic;
@@ -83,8 +83,9 @@ final class MarketModel implements Model {
 
     private long nowMicros;
 
-    MarketModel(ActivityCounts tally, RunningTime running) {
+    MarketModel(ActivityCounts tally, RunningTime running, Duration paymentRetention) {
         this.running = running;
+        this.cheats = new FraudModel(paymentRetention);
         this.queue = new QueueModel(wrong, running);
         this.topic = new TopicModel(tally);
         this.tally = tally;
@@ -191,7 +192,7 @@ final class MarketModel implements Model {
         });
         NamedRequest.decode(payload, Transfer.class).ifPresent(transfer -> {
             tally.count(Kind.PAYMENTS);
-            transfer.spends().forEach(cheats::transferred);
+            transfer.spends().forEach(spend -> cheats.transferred(spend, nowMicros));
         });
         NamedRequest.decode(payload, Money.Release.class).ifPresent(release -> {
             tally.count(Kind.PAYMENTS);
@@ -214,7 +215,7 @@ final class MarketModel implements Model {
             }
             return;
         }
-        cheats.redeemed(slip, isPaid);
+        cheats.redeemed(slip, isPaid, nowMicros);
         if (isPaid) {
             tally.count(Kind.SLIPS);
             settled.add(new Settled(slip.spend().coin(), signer, "by a slip"));

@@ -54,7 +54,10 @@ final class MarketSession implements Session {
         this.tally = tally;
         this.activities = activities;
         this.calendar = new MarketClock(setting);
-        this.model = new MarketModel(tally, new RunningTime(calendar.isManual()));
+        this.model = new MarketModel(
+                tally,
+                new RunningTime(calendar.isManual()),
+                ledger(ClientId.AUTHORITY).retention());
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.kingcobra.sim.check.InvariantId.FAULTS_ARE_REPORTED;
 import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +68,8 @@ class MarketInvariantsTest {
             FusionService.MOUNT,
             MarketService.mount(MINT.id()),
             Court.mount(CourtRules.defaults(MINT.id(), List.of())));
-    private final MarketModel model = new MarketModel(new ActivityCounts(), new RunningTime(/* isManual= */ true));
+    private final MarketModel model =
+            new MarketModel(new ActivityCounts(), new RunningTime(/* isManual= */ true), Duration.ofDays(365));
     private final Violations findings = new Violations();
     private MarketInvariants invariants = invariants(Set.of());
     private int eventsSeen;
