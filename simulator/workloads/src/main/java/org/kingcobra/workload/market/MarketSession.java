@@ -89,8 +89,7 @@ final class MarketSession implements Session {
         LedgerConfiguration defaults =
                 LedgerConfiguration.defaults(authority, SUPPLY_CAP).withGrant(MarketService.TAG);
         boolean isShort = setting.genesis().groupId().bytes().byteAt(1) % 2 == 0;
-        Duration retention = Duration.of(READINGS_PER_RETENTION * calendar.readingMicros(), ChronoUnit.MICROS)
-                .truncatedTo(ChronoUnit.MILLIS);
+        Duration retention = Duration.ofMillis(Math.max(1, READINGS_PER_RETENTION * calendar.readingMicros() / 1_000));
         return isShort ? defaults.withRetention(retention) : defaults;
     }
 
