@@ -21,7 +21,8 @@ import org.kingcobra.fusion.Interval;
  * sampling), so memory does not grow with the rounds.
  */
 final class RoundSample implements RoundReader.Sink {
-    private static final int ROUNDS_MAX = 50_000;
+    /** A round takes about 100 bytes. A sensor that misses at the rate that an alarm assumes still misses in 54 of these. */
+    private static final int ROUNDS_MAX = 20_000;
 
     /** With many sensors, this limits the sample instead. A reading takes eight bytes. */
     private static final int READINGS_MAX = 1_000_000;
