@@ -120,7 +120,7 @@ final class RunawayHandlers implements Observer {
     /** A replica whose vote does not count is always slow. If it finished, it would be a faulty one until it heard of the breaker. */
     private boolean isSlow(int replicaId, ReplicaNode node, Breaker run) {
         Boolean before = wasSlow.get(replicaId, run);
-        boolean isSlow = before != null && forgetful.get(replicaId)
+        boolean isSlow = (before != null && forgetful.get(replicaId))
                 ? before
                 : (!node.executor().configurationAt(run.batch()).votes(replicaId) || random.below(4) > 0);
         wasSlow.put(replicaId, run, isSlow);
