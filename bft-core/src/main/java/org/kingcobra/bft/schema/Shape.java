@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -122,9 +124,13 @@ public sealed interface Shape {
             if (container == Container.LIST) {
                 return ImmutableList.copyOf(elements);
             } else if (isMap()) {
-                ImmutableSortedMap.Builder<Object, Object> map = ImmutableSortedMap.orderedBy(order);
-                elements.forEach(entry -> map.put((Map.Entry<?, ?>) entry));
-                return map.buildOrThrow();
+                SortedMap<Object, Object> map = new TreeMap<>(order);
+                for (Object element : elements) {
+                    Map.Entry<?, ?> entry = (Map.Entry<?, ?>) element;
+                    map.put(entry.getKey(), entry.getValue());
+                }
+                checkArgument(map.size() == elements.size(), "expected each key of a map once");
+                return ImmutableSortedMap.copyOfSorted(map);
             }
             Set<Object> set = ImmutableSortedSet.copyOf(order, elements);
             checkArgument(set.size() == elements.size(), "expected each element of a set once");
