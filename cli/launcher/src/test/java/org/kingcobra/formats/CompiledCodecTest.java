@@ -24,6 +24,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 /** The cases of compiled codecs that generated types do not have. */
 class CompiledCodecTest {
     /** Tells how its constructor was called. */
+    @SuppressWarnings("UnusedMethod") // The codec calls the constructor.
     private record Probe(long number) {
         static final List<Boolean> WAS_COMPILED = new ArrayList<>();
 
@@ -53,6 +54,7 @@ class CompiledCodecTest {
         }
     }
 
+    @SuppressWarnings("UnusedMethod") // The codec calls the accessor.
     private record Odd(int mode, String text, Optional<Odd> next, Optional<Instant> time) {
         Odd {
             if (mode == 1) {
@@ -77,7 +79,7 @@ class CompiledCodecTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // The null is the test.
+    @SuppressWarnings({"NullAway", "NullOptional"}) // The null is the test.
     void bothPathsFailAlikeForCheckedExceptionsNullsAndDepth() {
         BothPaths<Odd> paths = new BothPaths<>(RecordCodec.of(Odd.class));
         for (String hex : List.of("0801", "0802", "0803", "1a020801", "220610ffffffff07", "220410010801", "1201ff")) {
