@@ -14,7 +14,7 @@ enum LedgerReason implements Reason {
     COIN("coin {0}"),
 
     // Payments and escrows
-    BALANCE_TOO_LOW("the command requires {0}, but the free coins are worth {1}"),
+    BALANCE_TOO_LOW("the command requires {0} of the asset {1}, but the free coins are worth {2}"),
     LONGEST_TIMEOUT("expected a deadline within {0} seconds"),
     COIN_COUNT("expected 1 to {0} coins: to move more money, name an amount, as in Pay or MintAmount"),
     READ_THE_HISTORY(

@@ -97,6 +97,17 @@ class AssetTest {
     }
 
     @Test
+    void aRefusalForLackOfMoneyNamesTheAsset() {
+        assertEquals(
+                "the command requires 1001 of the asset " + EUR + ", but the free coins are worth 1000",
+                cast.harness
+                        .client(CAROL)
+                        .submit(new Pay(EVE.id(), 1_001).in(EUR))
+                        .join()
+                        .explanation());
+    }
+
+    @Test
     void accountsSuppliesStatementsAndTrailsAreSeparateForEachAsset() {
         Payment paid = cast.done(CAROL, new Pay(EVE.id(), 900, "bill 3").in(EUR));
         cast.done(CAROL, new Burn(40).in(EUR));

@@ -225,7 +225,7 @@ class TextClientTest {
                 alice trail 99 => REFUSED COIN_UNKNOWN coin 99
                 bob define 1 translation => OK defined=translation
                 bob offer 1 french 20 60 => REFUSED NOT_A_MEMBER join the court with a bond before you sell
-                bob join Bob => REFUSED INSUFFICIENT_FUNDS the command requires 100, but the free coins are worth 30
+                bob join Bob => REFUSED INSUFFICIENT_FUNDS the command requires 100 of the asset coin, but the free coins are worth 30
                 authority mint 100 bob 100 => OK .*
                 authority mint 100 authority 100 => OK .*
                 bob join Bob => OK joined="Bob"
@@ -363,11 +363,11 @@ class TextClientTest {
     @Test
     void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
         assertDialog("""
-                alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3, but the free coins are worth 0
+                alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3 of the asset coin, but the free coins are worth 0
                 authority#a mint 3 alice => OK minted=3 to=alice coins=1
                 authority#a mint  3 alice => OK minted=3 to=alice coins=1
                 authority#a mint 4 alice => INVALID this id belongs to another command.*
-                alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3, but the free coins are worth 0
+                alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3 of the asset coin, but the free coins are worth 0
                 alice#b send 3 bob => OK sent=3 to=bob payment=2
                 alice#b send 3 bob => OK sent=3 to=bob payment=2
                 authority enroll bob => OK .*
