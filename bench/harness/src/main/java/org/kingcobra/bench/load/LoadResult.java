@@ -79,7 +79,11 @@ public final class LoadResult {
         return Collections.unmodifiableMap(counts);
     }
 
-    /** {@return the raw measurements} */
+    /**
+     * {@return the raw measurements}
+     *
+     * @hidden because the Javadoc tool of JDK 17 fails on the internal return type
+     */
     @API(status = API.Status.INTERNAL)
     public RateStep step() {
         return step;
