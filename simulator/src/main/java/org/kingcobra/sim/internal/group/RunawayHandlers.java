@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.kingcobra.bft.internal.archive.backup.BreakerPoll;
@@ -147,8 +148,10 @@ final class RunawayHandlers implements Observer {
                 && transfer.message() instanceof TransferMessage.SignedRuling ruling
                 && group.isByzantine(sent.to())
                 && !group.isByzantine(sent.from())) {
+            // The authority's ruling may have one signature too. A replica answers each vote with it, which would never end.
+            Set<ClientId> voter = Set.of(group.identities().replica(sent.from()).id());
             Ruling.Signed.decode(ruling.bytes())
-                    .filter(signed -> signed.signatures().size() == 1)
+                    .filter(signed -> signed.signatures().keySet().equals(voter))
                     .ifPresent(vote -> mislead(sent.to(), sent.from(), vote.ruling()));
         }
     }
