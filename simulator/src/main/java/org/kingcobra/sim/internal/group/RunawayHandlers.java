@@ -148,7 +148,7 @@ final class RunawayHandlers implements Observer {
                 && transfer.message() instanceof TransferMessage.SignedRuling ruling
                 && group.isByzantine(sent.to())
                 && !group.isByzantine(sent.from())) {
-            // The authority's ruling may have one signature too. A replica answers each vote with it, which would never end.
+            // The authority's ruling may have one signature too. Answering it would start an endless exchange.
             Set<ClientId> voter = Set.of(group.identities().replica(sent.from()).id());
             Ruling.Signed.decode(ruling.bytes())
                     .filter(signed -> signed.signatures().keySet().equals(voter))
