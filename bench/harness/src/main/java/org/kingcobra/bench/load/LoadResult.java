@@ -85,6 +85,7 @@ public final class LoadResult {
      * @hidden because the Javadoc tool of JDK 17 fails on the internal return type
      */
     @API(status = API.Status.INTERNAL)
+    @SuppressWarnings("InvalidBlockTag") // Javadoc allows this tag on a method.
     public RateStep step() {
         return step;
     }
