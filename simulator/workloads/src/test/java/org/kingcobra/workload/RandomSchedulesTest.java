@@ -223,13 +223,36 @@ class RandomSchedulesTest {
         return reached;
     }
 
-    /** Some are rare: only schedules are run whose plan names one that has not taken effect yet. */
+    private static Set<Object> formsOfFaults() {
+        Set<Object> forms = new HashSet<>(EnumSet.allOf(CrashPoint.class));
+        forms.addAll(EnumSet.allOf(DiskOutcome.class));
+        forms.addAll(EnumSet.allOf(ClientFaultKind.class));
+        return forms;
+    }
+
     @Test
     @Tag("full")
-    void theGeneratorReachesEveryFormOfAFault() {
-        Set<Object> missing = new HashSet<>(EnumSet.allOf(CrashPoint.class));
-        missing.addAll(EnumSet.allOf(DiskOutcome.class));
-        missing.addAll(EnumSet.allOf(ClientFaultKind.class));
+    void theGeneratorPlansEveryFormOfAFault() {
+        Set<Object> missing = formsOfFaults();
+        for (long seed = 0; seed < RARE_WITHIN && !missing.isEmpty(); seed++) {
+            for (Fault fault : Simulation.generate(seed, 4).plan().faults()) {
+                if (fault instanceof Fault.Crash crash) {
+                    missing.remove(crash.when());
+                } else if (fault instanceof Fault.Restart restart) {
+                    missing.remove(restart.found());
+                } else if (fault instanceof Fault.ClientFault client) {
+                    missing.remove(client.what());
+                }
+            }
+        }
+        assertEquals(Set.of(), missing);
+    }
+
+    /** Some are rare: only schedules are run whose plan names one that has not taken effect yet. */
+    @Test
+    @Tag("nightly")
+    void everyFormOfAFaultTakesEffectInSomeSchedule() {
+        Set<Object> missing = formsOfFaults();
         Observer watcher = new Observer() {
             @Override
             public void on(SimEvent event) {

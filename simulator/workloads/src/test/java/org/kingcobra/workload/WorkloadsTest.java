@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,22 +77,28 @@ class WorkloadsTest {
         }
     }
 
+    /** Each kind meets every third workload, so each workload meets a third of the kinds. */
     @ParameterizedTest
     @EnumSource(ClientFaultKind.class)
     @Tag("full")
+    @SuppressWarnings("EnumOrdinal") // Any order of the kinds will do.
     void aDishonestClientHarmsNobodyElse(ClientFaultKind what) {
-        misbehaveInTurns(what, 1);
+        List<String> third = IntStream.range(0, names().size())
+                .filter(index -> index % 3 == what.ordinal() % 3)
+                .mapToObj(names()::get)
+                .toList();
+        misbehaveInTurns(what, third, 1);
     }
 
     @ParameterizedTest
     @EnumSource(ClientFaultKind.class)
     @Tag("nightly")
     void neitherOfTwoDishonestClientsHarmsAnybodyElse(ClientFaultKind what) {
-        misbehaveInTurns(what, 2);
+        misbehaveInTurns(what, names(), 2);
     }
 
-    private void misbehaveInTurns(ClientFaultKind what, int turns) {
-        for (String workload : names()) {
+    private void misbehaveInTurns(ClientFaultKind what, List<String> workloads, int turns) {
+        for (String workload : workloads) {
             for (int client = 0; client < turns; client++) {
                 Fault fault = new Fault.ClientFault(client, new TimeSpan(0, HEAL_MICROS), what);
                 Scenario scenario = scenario(workload, 3, client, new FaultPlan(List.of(fault)));
