@@ -19,7 +19,8 @@ import org.kingcobra.sim.scenario.Scenario;
 /**
  * The outcome of a run.
  *
- * @param violations the earliest first; at equal times, those with details first
+ * @param violations the earliest first; at equal times, those with details first. A run ends at most a million events after
+ *     its first violation
  * @param trace the hash of the run, which is equal for equal scenarios on every machine
  * @param faults how many faults of each kind have begun
  * @param behaviors how often each Byzantine behavior took effect

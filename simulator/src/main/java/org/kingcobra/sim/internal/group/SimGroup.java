@@ -59,6 +59,9 @@ final class SimGroup {
     /** A start after damage finds all of it, and no plan damages a disk this often. */
     private static final int REBOOTS_MAX = 32;
 
+    /** A broken group may never come to rest. For example, it may convict each new leader at once. */
+    static final long EVENTS_AFTER_VIOLATION_MAX = 1_000_000;
+
     private final Multiset<Integer> reboots = TreeMultiset.create();
     /** The size, workload and settings of a group. */
     record Shape(
@@ -458,8 +461,12 @@ final class SimGroup {
         return log.violations();
     }
 
+    /** Records a violation, and limits the rest of the run. After that limit, a violation would only reflect the missing events. */
     void violate(Violation violation) {
-        log.violate(violation);
+        if (!queue.hasEnded()) {
+            queue.endWithin(EVENTS_AFTER_VIOLATION_MAX);
+            log.violate(violation);
+        }
     }
 
     /** Reports a violation that happens now, and concerns no single batch. */

@@ -22,6 +22,7 @@ public final class EventQueue {
     private long nowMicros;
     private long asked;
     private long ran;
+    private long ranMax = Long.MAX_VALUE;
 
     public long nowMicros() {
         return nowMicros;
@@ -32,6 +33,16 @@ public final class EventQueue {
         return ran;
     }
 
+    /** Lets at most this many more events happen. After them, time still advances, but no event runs. */
+    public void endWithin(long eventCount) {
+        ranMax = Math.min(ranMax, Math.addExact(ran, eventCount));
+    }
+
+    /** Whether the limit of {@link #endWithin} is reached. */
+    public boolean hasEnded() {
+        return ran == ranMax;
+    }
+
     public void after(long delayMicros, Runnable action) {
         checkArgument(delayMicros >= 0, "expected a delay of at least 0 us, got %s", delayMicros);
         events.add(new Event(Math.addExact(nowMicros, delayMicros), asked++, action));
@@ -40,7 +51,7 @@ public final class EventQueue {
     /** Runs the next event if it is due by this time. Otherwise it advances to this time and returns false. */
     public boolean runNext(long untilMicros) {
         Event next = events.peek();
-        if (next == null || next.atMicros() > untilMicros) {
+        if (hasEnded() || next == null || next.atMicros() > untilMicros) {
             nowMicros = Math.max(nowMicros, untilMicros);
             return false;
         }

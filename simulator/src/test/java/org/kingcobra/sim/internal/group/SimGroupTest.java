@@ -2,12 +2,14 @@ package org.kingcobra.sim.internal.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 import static org.kingcobra.sim.internal.group.TestCluster.ROUGH;
 import static org.kingcobra.sim.internal.group.TestCluster.SETTINGS;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +78,35 @@ class SimGroupTest {
             assertTrue(group.run(HOUR_MICROS), "seed " + seed + ": " + group);
             assertEquals(List.of(), violations(group), "seed " + seed);
         }
+    }
+
+    @Test
+    void aStormOfEventsEndsSoonAfterAViolationButNotWithoutOne() {
+        SimGroup group = group(1, 4);
+        AtomicLong left = new AtomicLong(3 * SimGroup.EVENTS_AFTER_VIOLATION_MAX);
+        storm(group, left);
+        group.settle(1);
+        assertEquals(0, left.get());
+
+        group.violate(NO_LIBRARY_BUG, 0, "the cause");
+        left.set(3 * SimGroup.EVENTS_AFTER_VIOLATION_MAX);
+        storm(group, left);
+        group.settle(HOUR_MICROS);
+        group.violate(LIVENESS, 0, "only follows from the early end");
+
+        assertEquals(2 * SimGroup.EVENTS_AFTER_VIOLATION_MAX, left.get());
+        assertEquals(HOUR_MICROS, group.nowMicros());
+        assertEquals(
+                List.of(NO_LIBRARY_BUG),
+                group.violations().stream().map(Violation::invariant).toList());
+    }
+
+    private static void storm(SimGroup group, AtomicLong left) {
+        group.after(0, () -> {
+            if (left.decrementAndGet() > 0) {
+                storm(group, left);
+            }
+        });
     }
 
     @Test
