@@ -3,10 +3,9 @@ package org.kingcobra.workload.market;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Sets;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.court.Verdict.Outcome;
@@ -16,36 +15,32 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /** The invariants say little unless the workload reaches the ends of the court's procedure. */
+@Tag("full")
 class CourtWorkloadTest {
     private static final int SEEDS_MAX = 8;
-    private static final Set<Kind> FREQUENT =
-            EnumSet.of(Kind.APPEALS, Kind.WAITS, Kind.SERVICE_VERDICTS, Kind.ALARMS, Kind.CONVICTIONS);
 
     @Test
-    @Tag("full")
     void eightMembersReachEachKindOfEndARedrawAnAppealAnAlarmAndAProof() {
-        reach(FREQUENT);
-    }
-
-    @Test
-    @Tag("nightly")
-    void eightMembersAlsoReachATrailAndAMissingHop() {
-        reach(Sets.union(FREQUENT, EnumSet.of(Kind.TRAILS, Kind.MISSING_HOPS)));
-    }
-
-    private static void reach(Set<Kind> kinds) {
         ActivityCounts tally = new ActivityCounts();
-        for (int seed = 0; seed < SEEDS_MAX && !hasReached(tally, kinds); seed++) {
+        for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
             String text = "v2:4:" + seed + ":court:4.128.64.1048576.1024.1000000.250000.1000000:8.450.8.6000"
                     + ":0:within.clock20000:none";
             SimReport report = Simulation.run(Scenario.parse(text), new CourtWorkload(tally));
             assertEquals(List.of(), report.violations(), text);
         }
-        assertTrue(hasReached(tally, kinds), tally::toString);
+        assertTrue(hasReachedAll(tally), tally::toString);
     }
 
-    private static boolean hasReached(ActivityCounts tally, Set<Kind> kinds) {
+    private static boolean hasReachedAll(ActivityCounts tally) {
         return tally.outcomes().containsAll(EnumSet.complementOf(EnumSet.of(Outcome.UNJUDGED, Outcome.DISMISSED)))
-                && kinds.stream().allMatch(kind -> tally.of(kind) > 0);
+                && Stream.of(
+                                Kind.APPEALS,
+                                Kind.WAITS,
+                                Kind.SERVICE_VERDICTS,
+                                Kind.ALARMS,
+                                Kind.CONVICTIONS,
+                                Kind.TRAILS,
+                                Kind.MISSING_HOPS)
+                        .allMatch(kind -> tally.of(kind) > 0);
     }
 }
