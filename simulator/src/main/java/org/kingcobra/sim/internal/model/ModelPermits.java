@@ -444,6 +444,7 @@ public final class ModelPermits {
     private boolean isReserved(ClientId key) {
         return partyKeys.containsKey(key)
                 || replicaKeys.contains(key)
+                || proposed.parties().containsKey(key)
                 || (proposed.isAuthorityKey(key) && !governs(key));
     }
 

@@ -37,6 +37,15 @@ class CoreRunTest {
         assertNotEquals(first.trace(), clean(first.scenario().withSeed(2)).trace());
     }
 
+    /** The owner permits its own key just before that key becomes a party's. A recovery would then refuse the key. */
+    @Test
+    @Tag("full")
+    void aKeyThatIsAboutToGovernAPartyGetsNoPermit() {
+        clean(
+                Scenario.parse(
+                        "v2:4:4232690625100033498:core:8.128.1024.4194304.65536.500000.100000.1000000d16777216:1.300.1.0:0:within:none"));
+    }
+
     @Test
     @Tag("full")
     void theActorsMeetEveryRefusalAndTheExecutorFollowsTheModel() {

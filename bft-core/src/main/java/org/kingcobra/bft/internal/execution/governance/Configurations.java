@@ -330,9 +330,13 @@ public final class Configurations {
 
     /** Whether the configuration that awaits its endorsements gives this key an office that it lacks now. */
     boolean isDesignated(ClientId key) {
-        return isProposed()
-                && !chain.newest().isAuthorityKey(key)
-                && (proposal().configuration().isAuthorityKey(key)
-                        || proposal().configuration().replicaIdOf(key) >= 0);
+        if (!isProposed()) {
+            return false;
+        }
+        Configuration next = proposal().configuration();
+        // A key of the one owner may be a client too, but the key of a party may not.
+        return chain.newest().isAuthorityKey(key)
+                ? next.parties().containsKey(key) && !chain.newest().parties().containsKey(key)
+                : next.isAuthorityKey(key) || next.replicaIdOf(key) >= 0;
     }
 }
