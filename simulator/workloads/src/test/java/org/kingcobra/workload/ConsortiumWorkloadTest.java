@@ -54,9 +54,10 @@ class ConsortiumWorkloadTest {
     /**
      * The first seed draws a large state, which is slow to erase and leaves little storage for a siege. In the second, a party's replaced
      * key asks for the proposals. In the third, a lease without a recorded start precedes one that ends earlier.
+     * In the fourth, the replaced key of a viewer asks for the proposals.
      */
     @ParameterizedTest
-    @ValueSource(longs = {-8615238413174893983L, 6179801907140216158L, -7012001847601246785L})
+    @ValueSource(longs = {-8615238413174893983L, 6179801907140216158L, -7012001847601246785L, 705653089999669477L})
     @Tag("nightly")
     void rareSituationsViolateNothing(long seed) {
         Scenario scenario = scenarioOf(seed);

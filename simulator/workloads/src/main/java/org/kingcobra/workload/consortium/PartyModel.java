@@ -112,7 +112,9 @@ final class PartyModel {
     }
 
     Reply list(long after, ModelCall call) {
-        RefusedException.unless(permits.viewedBy(call.key()).isPresent(), CoreStatus.NOT_THE_AUTHORITY);
+        RefusedException.unless(
+                permits.isCurrent(call.key()) && permits.viewedBy(call.key()).isPresent(),
+                CoreStatus.NOT_THE_AUTHORITY);
         List<Proposal> next = open(call.nowMicros()).stream()
                 .filter(each -> each.number() > after)
                 .limit(LISTED_PROPOSALS_MAX)
