@@ -33,6 +33,9 @@ public record ChangeSetting(String name, String value) {
     /** The group's own setting: the Java feature release of its replicas, such as 17. See docs/how-to/release-a-change.md. */
     public static final String JAVA_RELEASE = "javaRelease";
 
+    /** The group's own setting: the release of KingCobra that its replicas run. See docs/how-to/upgrade-kingcobra.md. */
+    public static final String RELEASE = "release";
+
     /** Follows the service's name in the name of this command. */
     public static final String COMMAND = ".ChangeSetting";
 

@@ -134,9 +134,11 @@ public final class Services {
     }
 
     private static Mount mount(int tag, String name, Function<Definition, ?> factory, Map<String, String> settings) {
-        return Mounts.of(
-                        tag, name, new ConfiguredFactory(space -> new TypedService(space, factory, settings), settings))
-                .withVersions(Mount.FIRST_VERSION, dryRun(factory, settings).newestVersion());
+        Mount mount = Mounts.of(
+                tag, name, new ConfiguredFactory(space -> new TypedService(space, factory, settings), settings));
+        TypedService declared = dryRun(factory, settings);
+        int newest = declared.newestVersion();
+        return mount.withVersions(declared.isStandard() ? newest : Mount.FIRST_VERSION, newest);
     }
 
     /**

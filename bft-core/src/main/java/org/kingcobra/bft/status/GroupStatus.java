@@ -72,6 +72,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param threadTime see {@link ReplicaMetrics#threadTime}; empty unless a key of the authority or of a replica has asked
      * @param catchUp its progress; empty unless it is catching up
      * @param breakers its circuit breakers; none unless the group serves the key that has asked
+     * @param release the number of its release of KingCobra
      */
     public record SelfReport(
             long sequence,
@@ -92,7 +93,8 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Map<String, Duration> threadTime,
             Split.Trace trace,
             Optional<CatchUpProgress> catchUp,
-            BreakerStatus breakers) {
+            BreakerStatus breakers,
+            int release) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             distrustedPeers = List.copyOf(distrustedPeers);

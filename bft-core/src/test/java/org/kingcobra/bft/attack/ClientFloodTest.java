@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.runtime.net.Connection;
 import org.kingcobra.bft.internal.runtime.net.NetworkThreads;
 import org.kingcobra.bft.internal.runtime.net.TlsContexts;
 import org.kingcobra.bft.internal.runtime.net.Transport;
 import org.kingcobra.bft.internal.runtime.net.TransportHandler;
+import org.kingcobra.bft.internal.runtime.remote.LinkCodec;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHello;
@@ -89,7 +89,7 @@ class ClientFloodTest implements TransportHandler {
 
     @Override
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
-        return LinkHello.newBuilder().setFormat(MessageCodec.FORMAT_VERSION);
+        return LinkCodec.hello(Lane.CLIENT_LANE);
     }
 
     @Override

@@ -27,6 +27,7 @@ import javax.net.ssl.SSLSocket;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.runtime.net.TlsCredential;
+import org.kingcobra.bft.internal.runtime.remote.LinkCodec;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHello;
@@ -90,13 +91,7 @@ final class Intruder implements Closeable {
         SSLSocket tls = (SSLSocket) context(credential).getSocketFactory().createSocket(tcp, null, tcp.getPort(), true);
         tls.setEnabledProtocols(new String[] {protocol});
         socket = tls;
-        send(
-                FrameKind.HELLO,
-                LinkHello.newBuilder()
-                        .setFormat(MessageCodec.FORMAT_VERSION)
-                        .setLane(lane)
-                        .build()
-                        .toByteString());
+        send(FrameKind.HELLO, LinkCodec.hello(lane).setLane(lane).build().toByteString());
         Optional<ByteString> answer = receive(FrameKind.HELLO);
         refusal = LinkHello.parseFrom(answer.orElse(ByteString.EMPTY)).getRefusal();
         return answer.isPresent() && refusal.isEmpty();

@@ -42,7 +42,8 @@ class SplitTest {
                             Map.of(),
                             areStates ? new Split.Trace(Map.of(), digests) : new Split.Trace(digests, Map.of()),
                             Optional.empty(),
-                            BreakerStatus.NONE));
+                            BreakerStatus.NONE,
+                            2));
         }
         return Split.among(reports, new GroupSize(4));
     }

@@ -245,7 +245,8 @@ class ConsolePageTest {
                                 Map.of(),
                                 Split.Trace.NONE,
                                 Optional.empty(),
-                                BreakerStatus.NONE)),
+                                BreakerStatus.NONE,
+                                2)),
                         ""))
                 .toList());
     }

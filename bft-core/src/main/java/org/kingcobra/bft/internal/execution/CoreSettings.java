@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.execution;
 
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.service.ChangeSetting.JAVA_RELEASE;
+import static org.kingcobra.bft.service.ChangeSetting.RELEASE;
 import static org.kingcobra.bft.service.ChangeSetting.STORAGE_WEIGHTS;
 import static org.kingcobra.bft.service.ChangeSetting.STORED_MEBIBYTES_MAX;
 
@@ -16,6 +17,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.governance.JavaRelease;
+import org.kingcobra.bft.internal.execution.governance.ReleaseSwitch;
 import org.kingcobra.bft.internal.execution.governance.Shares;
 import org.kingcobra.bft.internal.execution.governance.StorageLimit;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork;
@@ -32,7 +34,7 @@ import org.kingcobra.bft.status.Breaker;
 
 /**
  * The typed requests of the executor itself. It answers {@link ListLateWork}, and offers the {@link StorageLimit}, the weights of the
- * {@link Shares}, the {@link JavaRelease} and the lift of circuit breakers as group settings, through the same two requests as a service offers its settings. It passes the requests about clients to the
+ * {@link Shares}, the {@link JavaRelease}, the {@link ReleaseSwitch} and the lift of circuit breakers as group settings, through the same two requests as a service offers its settings. It passes the requests about clients to the
  * {@link PermitService}.
  */
 final class CoreSettings implements RequestTarget {
@@ -105,6 +107,8 @@ final class CoreSettings implements RequestTarget {
         ChangeSetting change = decode(request);
         if (change.name().equals(JAVA_RELEASE)) {
             state.javaRelease.set(numberOf(change));
+        } else if (change.name().equals(RELEASE)) {
+            state.release.order(numberOf(change));
         } else if (change.name().equals(Breaker.LIFT_SETTING)) {
             state.breakers.liftUpTo(numberOf(change));
         } else if (change.name().equals(STORAGE_WEIGHTS)) {
@@ -140,6 +144,7 @@ final class CoreSettings implements RequestTarget {
         }
         if (hasLimit() && state.javaRelease.get() != 0) {
             values.put(JAVA_RELEASE, Long.toString(state.javaRelease.get()));
+            values.put(RELEASE, Long.toString(state.release.wanted()));
         }
         if (state.parties.partyCount() > 0) {
             values.put(STORAGE_WEIGHTS, state.shares.weights());
@@ -186,6 +191,10 @@ final class CoreSettings implements RequestTarget {
     private long numberOf(ChangeSetting change) {
         if (change.name().equals(Breaker.LIFT_SETTING)) {
             return ChangeSetting.wholeNumber(1, state.breakers.lastOpenedAt()).apply(change.value());
+        } else if (change.name().equals(RELEASE)) {
+            long last = state.release.last();
+            return ChangeSetting.wholeNumber(last, last + ReleaseSwitch.STEP_MAX)
+                    .apply(change.value());
         }
         return change.name().equals(JAVA_RELEASE)
                 ? ChangeSetting.wholeNumber(

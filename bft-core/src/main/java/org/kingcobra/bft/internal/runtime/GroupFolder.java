@@ -8,6 +8,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
@@ -33,11 +35,14 @@ import org.kingcobra.bft.internal.archive.backup.LogOwner;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.node.replica.Boot;
+import org.kingcobra.bft.internal.node.replica.ReleaseGate;
 import org.kingcobra.bft.internal.storage.log.FileStorage;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.storage.log.LogSalvage;
 import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
+import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.storage.log.Storage;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
@@ -47,12 +52,14 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * The folder from which an embedded group restarts. {@code genesis} holds its genesis and rules, as a {@link GroupRecord}.
- * {@code replica-N.p12} holds a private key, and {@code replica-N} is a replica's own folder.
+ * {@code replica-N.p12} holds a private key, and {@code replica-N} is a replica's own folder. After a change of
+ * KingCobra's release, {@code release} supersedes {@code genesis}, and also says where that release has begun.
  *
  * <p>{@code genesis} is written last. If it is missing, no replica has ever started, and the folder is set up again.
  */
 public record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static final String GENESIS = "genesis";
+    private static final String RELEASE = "release";
 
     /** File permissions protect the keys, because the group must start without a prompt for a password. */
     private static final char[] PASSWORD = "kingcobra".toCharArray();
@@ -120,6 +127,39 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     }
 
     /**
+     * Lets this release take over from an earlier one, if the folder is ready for that. It runs before any replica starts. The
+     * earlier release ignores the new file, so it still starts until a replica has written to its log.
+     *
+     * @return as {@link #checkVotes}
+     * @throws GroupStartException if a log's tail needs its own release, or more than f replicas have lost votes
+     */
+    public Map<Integer, String> prepareStart(Durability durability) {
+        try {
+            Optional<Release.Start> start = startOfThisRelease(path, genesis);
+            Map<Integer, String> outdated = checkVotes(durability);
+            if (start.isPresent()) {
+                replace(path.resolve(RELEASE), read(path).startingAt(start).toFile());
+            }
+            return outdated;
+        } catch (IOException | UncheckedIOException e) {
+            throw new GroupStartException("cannot use the group's folder " + path + ": " + e, e);
+        }
+    }
+
+    private static Optional<Release.Start> startOfThisRelease(Path folder, Genesis genesis) {
+        return ReleaseGate.startOfEmbedded(IntStream.range(0, genesis.size().n())
+                .mapToObj(replicaId -> replica(folder, replicaId))
+                .filter(Files::isDirectory)
+                .map(ReadOnlyStorage::new)
+                .toList());
+    }
+
+    /** Where the newest release has begun in this folder. */
+    static Optional<Release.Start> start(Path folder) {
+        return read(folder).start();
+    }
+
+    /**
      * Checks that at most f replicas have lost their votes. It runs before any replica starts, so a refusal changes no
      * file.
      *
@@ -182,9 +222,19 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     /** The record of the embedded group whose folder this is or lies in, if its file {@code genesis} is intact. */
     public static Optional<GroupRecord> enclosingRecord(Path path) {
         try {
-            return Optional.of(read(Files.exists(path.resolve(GENESIS)) ? path : path.resolve("..")));
+            Path folder = Files.exists(path.resolve(GENESIS)) ? path : path.resolve("..");
+            return Optional.of(asTakenOver(folder, read(folder)));
         } catch (GroupStartException e) {
             return Optional.empty(); // Each replica's folder has a record of its own.
+        }
+    }
+
+    /** The record that a start would write. A reader of a folder that a start refuses finds the reason itself. */
+    private static GroupRecord asTakenOver(Path folder, GroupRecord group) {
+        try {
+            return group.startingAt(startOfThisRelease(folder, group.genesis()).or(group::start));
+        } catch (GroupStartException | UncheckedIOException e) {
+            return group;
         }
     }
 
@@ -204,7 +254,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     }
 
     private static GroupRecord read(Path folder) {
-        Path file = folder.resolve(GENESIS);
+        Path file = folder.resolve(Files.exists(folder.resolve(RELEASE)) ? RELEASE : GENESIS);
         try {
             return GroupRecord.fromFile(ByteString.copyFrom(Files.readAllBytes(file)))
                     .orElseThrow(() -> new IOException("it is damaged"));

@@ -59,7 +59,10 @@ public record ReplicaSetup(
     public static ReplicaSetup embedded(
             Self self, List<Mount> mounts, GroupOptions options, SignatureCheck signatures) {
         int n = self.genesis().size().n();
-        GroupRecord group = new GroupRecord(self.genesis(), rules(options, n));
+        GroupRecord fresh = new GroupRecord(self.genesis(), rules(options, n));
+        GroupRecord group = options.folder()
+                .map(parent -> fresh.startingAt(GroupFolder.start(parent.path())))
+                .orElse(fresh);
         Optional<GroupOptions.Folder> folder = options.folder()
                 .map(parent -> new GroupOptions.Folder(
                         GroupFolder.replica(parent.path(), self.replicaId()), parent.durability()));

@@ -45,11 +45,11 @@ class JavaReleaseTest {
     @CsvSource({"99, 17, 17", "17, 0, 17", "17, 17, 25"})
     void aQuorumRecordsItsReleaseAndOneVoterCannotChooseIt(int first, int second, int third) {
         announce(first, second);
-        assertEquals(0, group.executor.javaRelease());
+        assertEquals(0, group.executor.orderedPlatform().java());
         announce(first, second, third);
-        assertEquals(17, group.executor.javaRelease());
+        assertEquals(17, group.executor.orderedPlatform().java());
         announce(25, 25, 25, 25);
-        assertEquals(17, group.executor.javaRelease());
+        assertEquals(17, group.executor.orderedPlatform().java());
     }
 
     @Test
@@ -60,7 +60,7 @@ class JavaReleaseTest {
         group.transferState();
         GovernedExecutor successor = new GovernedExecutor();
         successor.recoverFrom(group);
-        assertEquals(25, successor.executor.javaRelease());
+        assertEquals(25, successor.executor.orderedPlatform().java());
     }
 
     @Test

@@ -3,11 +3,14 @@ package org.kingcobra.cli.group;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.service.ChangeSetting;
 
 /**
@@ -16,6 +19,9 @@ import org.kingcobra.bft.service.ChangeSetting;
  * @param initial the names of all settings in group.yaml
  */
 record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> initial) {
+    /** The service name under which the group offers its own settings. */
+    private static final String CORE = "host";
+
     String list() {
         return settings.isEmpty()
                 ? "No service has a setting that can change."
@@ -24,10 +30,60 @@ record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> init
                         .collect(Collectors.joining("\n"));
     }
 
+    /** Whether the assignment is about the group's release of KingCobra. */
+    boolean isSwitch(String assignment) {
+        return assignment.matches("(" + CORE + "\\.)?" + ChangeSetting.RELEASE + "=.*")
+                && ofCore(ChangeSetting.JAVA_RELEASE).isPresent();
+    }
+
+    private Optional<String> ofCore(String name) {
+        return settings.stream()
+                .filter(each -> each.service().equals(CORE) && each.name().equals(name))
+                .map(ChangeSetting.ActiveSetting::value)
+                .findFirst();
+    }
+
+    /** The group stops until the named release starts, so a release that may not exist is refused. */
+    private ByteString switchTo(String value) {
+        Integer release = Ints.tryParse(value);
+        checkArgument(
+                release != null && release >= Release.FIRST && release <= Release.NUMBER + 1,
+                "expected the number that 'kingcobra version' of the new release shows, such as release=%s, got %s."
+                        + " To skip a release, run this command with the new one",
+                Release.NUMBER,
+                value);
+        if (ofCore(ChangeSetting.RELEASE).isPresent()) {
+            return new ChangeSetting(ChangeSetting.RELEASE, value).requestTo(CORE);
+        }
+        // Release 1 lacks the setting, and halts only for a change of Java. The migration takes that change back.
+        int java = Integer.parseInt(ofCore(ChangeSetting.JAVA_RELEASE).orElseThrow());
+        checkArgument(
+                release > Release.FIRST && release <= Release.NUMBER,
+                "the group runs %s: expected release=%s",
+                Release.describe(Release.FIRST),
+                Release.NUMBER);
+        checkArgument(
+                java != Runtime.version().feature() + 1,
+                "the switch is ordered already, and the replicas stop within seconds. If the group really runs Java %s,"
+                        + " run this command on that Java release",
+                java);
+        return new ChangeSetting(ChangeSetting.JAVA_RELEASE, Integer.toString(java + 1)).requestTo(CORE);
+    }
+
     ByteString request(String assignment) {
         List<String> parts = Splitter.on('=').limit(2).splitToList(assignment);
         checkArgument(parts.size() == 2, "expected NAME=VALUE, got %s", assignment);
         String name = parts.get(0);
+        if (isSwitch(assignment)) {
+            checkArgument(
+                    settings.stream()
+                            .noneMatch(each ->
+                                    each.name().equals(name) && !each.service().equals(CORE)),
+                    "a service has a setting named release too. Use %s.release for KingCobra's, or kingcobra govern"
+                            + " propose SERVICE.ChangeSetting for the service's",
+                    CORE);
+            return switchTo(parts.get(1));
+        }
         List<String> readers = settings.stream()
                 .filter(each -> each.name().equals(name))
                 .map(ChangeSetting.ActiveSetting::service)

@@ -108,6 +108,7 @@ public final class StatusCommand extends Subcommand {
             String problem) {}
 
     private record ReportJson(
+            int release,
             long sequence,
             Digest chainHead,
             Optional<Digest> history,
@@ -176,7 +177,7 @@ public final class StatusCommand extends Subcommand {
                 .filter(voter -> convicted.contains(voter.id()) || status.isUnreachable(voter.id()))
                 .count();
         long left = tolerated < 0 ? tolerated : Math.max(0, tolerated - readyButUnsound);
-        String services = tolerated < 0 ? "" : ServiceLines.of(status);
+        String services = ReleaseLines.of(status) + (tolerated < 0 ? "" : ServiceLines.of(status));
         if (isJson) {
             Json json = new Json(
                     "kingcobra.status",
@@ -336,6 +337,7 @@ public final class StatusCommand extends Subcommand {
                         .anyMatch(each -> each.key().equals(replica.key()) && each.isConvicted())),
                 replica.report()
                         .map(own -> new ReportJson(
+                                own.release(),
                                 own.sequence(),
                                 own.chainHead(),
                                 own.historyId(),

@@ -46,7 +46,8 @@ class GovernCommandTest {
                 Map.of(),
                 Split.Trace.NONE,
                 Optional.empty(),
-                BreakerStatus.NONE);
+                BreakerStatus.NONE,
+                2);
         return new GroupStatus.MemberStatus(
                 id,
                 Identities.generate().id(),

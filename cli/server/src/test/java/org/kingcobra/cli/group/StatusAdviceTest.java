@@ -61,7 +61,8 @@ class StatusAdviceTest {
                             Map.of(),
                             Split.Trace.NONE,
                             catchUp,
-                            breakers)));
+                            breakers,
+                            2)));
         }
     }
 

@@ -103,6 +103,6 @@ final class ModelSettings {
 
     void compare(BatchExecutor executor, FirstDifference found) {
         found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
-        found.expect("the Java release", javaRelease, executor.javaRelease());
+        found.expect("the Java release", javaRelease, executor.orderedPlatform().java());
     }
 }

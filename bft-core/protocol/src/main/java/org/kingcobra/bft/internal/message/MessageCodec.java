@@ -32,8 +32,8 @@ import org.kingcobra.bft.model.Digest;
  * Encodes and decodes messages, certificates and evidence. Decoding never throws: malformed bytes give an empty result.
  */
 public final class MessageCodec {
-    /** The version of messages and log records. Links and log segments name it, and any other is refused. */
-    public static final int FORMAT_VERSION = 2;
+    /** The version of the links between replicas. They switch releases together, so it may rise with any release. */
+    public static final int FORMAT_VERSION = 3;
 
     private static final int URGENT_BYTES_MAX = 32 << 10;
     private static final List<MessageBodyId.Kind> BODY_KINDS = List.of(MessageBodyId.Kind.values());

@@ -25,6 +25,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.admin.Backups;
@@ -246,7 +247,8 @@ public final class BackupFile {
                         .iterator(),
                 header.heads(),
                 last,
-                last);
+                last,
+                OptionalInt.empty());
     }
 
     /** Lists the pages only after a first pass has shown that they are those of the checkpoint. */

@@ -1,12 +1,13 @@
 package org.kingcobra.bft.internal.archive.backup;
 
+import static org.kingcobra.bft.internal.archive.backup.DonorPool.ANSWER_TIMEOUT;
+import static org.kingcobra.bft.internal.archive.backup.DonorPool.answers;
+import static org.kingcobra.bft.internal.archive.backup.DonorPool.questions;
+
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
 import com.google.common.collect.Collections2;
-import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
-import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,55 +22,41 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.admin.Backups;
+import org.kingcobra.bft.internal.archive.backup.DonorPool.Unavailable;
 import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.execution.breaker.Rulings;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.internal.storage.transfer.Manifest;
-import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
-import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskCheckpoint;
-import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskChunk;
-import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskManifest;
-import org.kingcobra.bft.internal.storage.transfer.TransferMessage.FoundChunk;
-import org.kingcobra.bft.internal.storage.transfer.TransferMessage.FoundManifest;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.NewestCheckpoint;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
-import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Copies a running group's state into a file: the newest stable checkpoint, and the decisions after it.
- * It verifies each piece against a quorum's certificate as it arrives, so any replica may give any piece. It holds one
- * response in memory at a time.
+ * Copies a running group's state into a file.
+ *
+ * <p>The replicas are asked for a checkpoint that covers every acknowledged operation, so that any later release can open the
+ * file. If they take none, the file holds the newest stable checkpoint and the decisions after it, which only their own release
+ * replays. That happens in a group of release 1, and in one that cannot order.
  */
 public final class BackupTaker {
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
-
     /** How long the last replicas may take after a quorum has answered. */
     private static final Duration GRACE = Duration.ofMillis(250);
 
-    /** The pause before all replicas are asked again. */
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    /** The wait for a checkpoint ends if the group makes no progress for this long. That exceeds the period of a replica's quota. */
+    private static final Duration STALL_MAX = Duration.ofSeconds(20);
 
-    /** Their pauses last twice as long as the period of a replica's quota, so that a large backup survives a used-up quota. */
-    private static final int ROUNDS = 5;
-
-    private static final int CHUNKS_PER_REQUEST = 16;
+    private static final Duration CHECKPOINT_POLL = Duration.ofMillis(100);
 
     /** Sends requests to the replicas. */
     @FunctionalInterface
@@ -88,22 +75,8 @@ public final class BackupTaker {
         }
     }
 
-    private interface ChunkSink {
-        void accept(ByteString chunk) throws IOException;
-    }
-
-    /** One attempt has failed for a reason that may be temporary. */
-    private static final class Unavailable extends IOException {
-        Unavailable(String reason) {
-            super(reason);
-        }
-    }
-
     private final Donors donors;
-    private final RateLimiter bytes;
-
-    /** How long each donor has kept this backup waiting. The one with the least is asked next, so a slow one costs its share. */
-    private final Map<Integer, Long> waitedNanos = new TreeMap<>();
+    private final DonorPool pool;
 
     private GroupRecord group;
     private Optional<Digest> historyId;
@@ -111,12 +84,14 @@ public final class BackupTaker {
     /** No operation that was acknowledged before the call is in a later batch (rule 15). */
     private long target = Long.MAX_VALUE;
 
+    private boolean hasTail;
+
     /** The history is the only one to accept, if the caller knows it. */
     public BackupTaker(GroupRecord group, Optional<Digest> historyId, Donors donors, long bytesPerSecond) {
         this.group = group;
         this.historyId = historyId;
         this.donors = donors;
-        this.bytes = RateLimiter.create((double) bytesPerSecond);
+        this.pool = new DonorPool(donors, bytesPerSecond);
     }
 
     /**
@@ -141,8 +116,45 @@ public final class BackupTaker {
         }
     }
 
+    /** After {@link #take}: whether the file has batches after its checkpoint. */
+    public boolean hasTail() {
+        return hasTail;
+    }
+
+    /** Polls until a stable checkpoint covers the target, as long as a correct replica works on one. */
+    private List<BackupResponse> awaitCheckpoint(List<BackupResponse> first) throws IOException, InterruptedException {
+        List<BackupResponse> responses = first;
+        Stopwatch stalled = Stopwatch.createStarted(donors.ticker());
+        long reached = 0;
+        while (!isCovered(responses) && stalled.elapsed().compareTo(STALL_MAX) < 0) {
+            int oneCorrect = group.chain().newest().size().oneCorrect();
+            long[] sequences = responses.stream()
+                    .filter(BackupResponse::getTakesCheckpoints)
+                    .mapToLong(each -> each.getHead().getSequence())
+                    .sorted()
+                    .toArray();
+            if (sequences.length < oneCorrect) {
+                break;
+            }
+            long vouched = Math.min(
+                    sequences[sequences.length - oneCorrect],
+                    target + 2L * group.rules().checkpointInterval());
+            if (vouched > reached) {
+                reached = vouched;
+                stalled.reset().start();
+            }
+            donors.pause(CHECKPOINT_POLL);
+            responses = poll(GRACE);
+        }
+        return responses;
+    }
+
+    private boolean isCovered(List<BackupResponse> responses) throws Unavailable {
+        return newestCheckpoint(responses).map(Certificate::sequence).orElse(0L) >= target;
+    }
+
     private Backups.Backup attempt(Path file) throws IOException, InterruptedException {
-        List<BackupResponse> responses = poll();
+        List<BackupResponse> responses = awaitCheckpoint(poll(target == Long.MAX_VALUE ? GRACE : ANSWER_TIMEOUT));
         Optional<Certificate> checkpoint = newestCheckpoint(responses);
         List<HeadProto> heads = responses.stream()
                 .map(BackupResponse::getHead)
@@ -150,6 +162,7 @@ public final class BackupTaker {
                 .toList();
         try (BackupFile.Writer out = new BackupFile.Writer(file, group, historyId.orElseThrow(), heads)) {
             long last = checkpoint.map(Certificate::sequence).orElse(0L);
+            hasTail = last < target;
             while (last < target) {
                 for (Message.Decided decided : decisionsAfter(last)) {
                     out.decision(decided);
@@ -176,11 +189,16 @@ public final class BackupTaker {
         return valid.after(0);
     }
 
-    /** Asks all voters for their progress, and returns the responses of a quorum or more. */
-    private List<BackupResponse> poll() throws IOException, InterruptedException {
+    /**
+     * Asks all voters for their progress, and returns the responses of a quorum or more.
+     *
+     * @param grace how long the others may take. After a failed attempt all are heard, because a faulty one may have set a target
+     *     that is never reached
+     */
+    private List<BackupResponse> poll(Duration grace) throws IOException, InterruptedException {
         Configuration asked = group.chain().newest();
         int quorum = asked.size().quorum();
-        Map<Integer, BackupResponse> byDonor = askAll(asked);
+        Map<Integer, BackupResponse> byDonor = askAll(asked, grace);
         Collection<BackupResponse> responses = byDonor.values();
         List<String> refusals = responses.stream()
                 .map(BackupResponse::getRefusal)
@@ -207,19 +225,21 @@ public final class BackupTaker {
         var services =
                 agreed(responses, BackupResponse::getServicesList, asked.size().oneCorrect());
         group = group.with(group.chain(), services.orElse(List.of()));
-        waitedNanos.clear();
-        byDonor.keySet().forEach(replica -> waitedNanos.put(replica, 0L));
+        pool.use(byDonor.keySet());
         LongStream accepted =
                 responses.stream().mapToLong(each -> each.getMark().getAccepted());
         target = Math.min(target, accepted.sorted().toArray()[quorum - 1]);
         return List.copyOf(responses);
     }
 
-    private Map<Integer, BackupResponse> askAll(Configuration configuration) throws InterruptedException {
+    private Map<Integer, BackupResponse> askAll(Configuration configuration, Duration grace)
+            throws InterruptedException {
         Map<Integer, BackupResponse> responses = new ConcurrentHashMap<>();
         CountDownLatch quorum = new CountDownLatch(configuration.size().quorum());
         CountDownLatch all = new CountDownLatch(configuration.size().n());
-        var request = questions(Stream.of(new AskCheckpoint())).setConfiguration(configuration.number());
+        var request = questions(Stream.of(new AskCheckpoint()))
+                .setConfiguration(configuration.number())
+                .setCheckpointAt(target == Long.MAX_VALUE ? 0 : target);
         for (int voter : configuration.voters()) {
             var unused = donors.ask(voter, request).whenComplete((response, failure) -> {
                 if (response != null) {
@@ -230,10 +250,7 @@ public final class BackupTaker {
             });
         }
         var unusedQuorum = quorum.await(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        // After a failed attempt all replicas are heard, because a faulty one may have set a target that is never
-        // reached.
-        var unusedAll =
-                all.await((target == Long.MAX_VALUE ? GRACE : ANSWER_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
+        var unusedAll = all.await(grace.toMillis(), TimeUnit.MILLISECONDS);
         return new TreeMap<>(responses);
     }
 
@@ -270,7 +287,7 @@ public final class BackupTaker {
     /** At least one decision, and none beyond the target. */
     private List<Message.Decided> decisionsAfter(long last) throws IOException, InterruptedException {
         long first = last + 1;
-        return fetch(
+        return pool.fetch(
                 "batch " + first,
                 BackupRequest.newBuilder().setDecisionsAfter(last),
                 response -> response.getDecisionsList().stream().flatMap(each -> BackupFile.decided(each).stream()),
@@ -280,99 +297,8 @@ public final class BackupTaker {
     }
 
     private void copyState(Certificate checkpoint, BackupFile.Writer out) throws IOException, InterruptedException {
-        long sequence = checkpoint.sequence();
-        List<Manifest> manifests = fetch(
-                "the state of batch " + sequence,
-                questions(Stream.of(new AskManifest(sequence))),
-                response -> answers(response, FoundManifest.class).map(FoundManifest::manifest),
-                (i, found) -> found.digest().equals(checkpoint.digest()));
-        Manifest manifest = manifests.get(0);
-        if (StateSummary.parseFrom(manifest.summary()).getSpacesCount() == 0) {
-            throw new IOException("a service failed to write its snapshot at batch " + sequence
-                    + ": read a replica's log, and fix the service");
-        }
-        ByteString digests = ByteString.copyFrom(Lists.transform(manifest.digests(), Digest::bytes));
-        // A large state has index chunks after its pages. They hold the pages' digests, and the manifest holds theirs.
-        if (manifest.digests().size() < manifest.pages()) {
-            ByteString.Output index = ByteString.newOutput(); // A chunk would keep its whole response in memory.
-            copyChunks(sequence, manifest.pages(), digests, chunk -> chunk.writeTo(index));
-            digests = index.toByteString();
-        }
-        out.checkpoint(checkpoint, manifest.summary());
-        copyChunks(sequence, 0, digests, out::page);
-    }
-
-    /** Passes on one chunk for each of the concatenated digests, beginning with the chunk {@code first}. */
-    private void copyChunks(long sequence, int first, ByteString digests, ChunkSink out)
-            throws IOException, InterruptedException {
-        int end = first + digests.size() / Digest.BYTES;
-        for (int next = first; next < end; ) {
-            ByteString expected = digests.substring((next - first) * Digest.BYTES);
-            IntStream wanted = IntStream.range(next, end).limit(CHUNKS_PER_REQUEST);
-            for (ByteString chunk : fetch(
-                    "chunk " + next + " of the state of batch " + sequence,
-                    questions(wanted.mapToObj(index -> new AskChunk(sequence, index))),
-                    response -> answers(response, FoundChunk.class).map(FoundChunk::bytes),
-                    (i, found) -> expected.substring(i * Digest.BYTES)
-                            .startsWith(Digest.of(found).bytes()))) {
-                out.accept(chunk);
-                next++;
-            }
-        }
-    }
-
-    /**
-     * Asks one donor after the other until a response begins with a valid piece. Returns its pieces up to the first false one.
-     *
-     * @param isValid whether a piece verifies at this position of the response
-     */
-    private <T> List<T> fetch(
-            String piece,
-            BackupRequest.Builder request,
-            Function<BackupResponse, Stream<T>> pieces,
-            BiPredicate<Integer, T> isValid)
-            throws IOException, InterruptedException {
-        for (int round = 0; round < ROUNDS; round++) {
-            donors.pause(round == 0 ? Duration.ZERO : PAUSE);
-            for (int donor : waitedNanos.entrySet().stream()
-                    .sorted(Map.Entry.comparingByValue())
-                    .map(Map.Entry::getKey)
-                    .toList()) {
-                long startNanos = donors.ticker().read();
-                BackupResponse response = await(donors.ask(donor, request));
-                waitedNanos.merge(donor, donors.ticker().read() - startNanos, Long::sum);
-                List<T> valid = Streams.mapWithIndex(pieces.apply(response), (each, i) -> Map.entry((int) i, each))
-                        .takeWhile(each -> isValid.test(each.getKey(), each.getValue()))
-                        .map(Map.Entry::getValue)
-                        .toList();
-                if (!valid.isEmpty()) {
-                    var unused = bytes.acquire(response.getSerializedSize());
-                    return valid;
-                }
-                waitedNanos.merge(donor, PAUSE.toNanos(), Long::sum);
-            }
-        }
-        throw new Unavailable("no replica can provide " + piece + ": run 'kingcobra status', and try again");
-    }
-
-    /** A donor that fails or is late has given an empty response. */
-    private static BackupResponse await(CompletableFuture<BackupResponse> response) throws InterruptedException {
-        try {
-            return response.get(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            return BackupResponse.getDefaultInstance();
-        }
-    }
-
-    private static BackupRequest.Builder questions(Stream<TransferMessage> questions) {
-        return BackupRequest.newBuilder()
-                .addAllQuestions(questions.map(TransferCodec::encode).toList());
-    }
-
-    private static <M extends TransferMessage> Stream<M> answers(BackupResponse response, Class<M> type) {
-        return response.getAnswersList().stream()
-                .flatMap(answer -> TransferCodec.decode(answer).stream())
-                .filter(type::isInstance)
-                .map(type::cast);
+        DonorPool.Listing state = pool.list(checkpoint);
+        out.checkpoint(checkpoint, state.summary());
+        pool.copyChunks(checkpoint.sequence(), 0, state.digests(), out::page);
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup.Replayed;
@@ -29,6 +30,7 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -56,9 +58,9 @@ final class DecisionReplay {
     private final NavigableMap<Long, Result> results = new TreeMap<>();
     private final Rulings rulings = new Rulings(List.of());
     private final long lastBatch;
-    private final ReplayJavaCheck java = new ReplayJavaCheck();
+    private final ReplayCheck platform = new ReplayCheck();
     private Path lastSource;
-    private boolean hasStoppedForJava;
+    private boolean hasStoppedAtChange;
 
     DecisionReplay(Restored start, List<StoredHistory> sources, long lastBatch) {
         this.lastBatch = lastBatch;
@@ -80,8 +82,8 @@ final class DecisionReplay {
                 }
             }
         }
-        if (before == 0) {
-            allowsNextBatch(); // Restoring the state has run the services too.
+        if (before == 0 && !platform.allowsNextBatch(executor) && !platform.needsOtherKingCobra()) {
+            throw new MalformedStateException(platform.reason()); // Restoring the state has run the services too.
         }
         try {
             for (Decision next : certified().tailMap(executor.sequence(), false).values()) {
@@ -101,25 +103,49 @@ final class DecisionReplay {
         return done.size() > before;
     }
 
-    /** A change of the Java release ends the replay with a warning, because no source may hold the checkpoint after it. */
+    /** A change of a release ends the replay with a warning, because no source may hold the checkpoint after it. */
     private boolean allowsNextBatch() throws MalformedStateException {
-        if (java.allowsNextBatch(executor, start.group().rules().checkpointInterval())) {
+        if (platform.allowsNextBatch(executor)
+                && otherWriter().stream().allMatch(release -> platform.allowsRelease(release, executor))) {
             return true;
-        } else if (!java.isAtChange()) {
-            throw new MalformedStateException(java.reason());
+        } else if (!platform.isAtChange()) {
+            throw new MalformedStateException(platform.reason()
+                    + (platform.needsOtherKingCobra()
+                            ? ". Nothing was written. Start the recovered group with that release, and then move it to this"
+                                    + " one: with 'kingcobra govern set release=" + Release.NUMBER
+                                    + "', or by a clean stop if it is embedded. See " + Release.PAGE
+                            : ""));
+        } else if (platform.needsOtherKingCobra() && sources.stream().anyMatch(this::hasAnsweredNext)) {
+            throw new MalformedStateException(
+                    platform.reason() + ", and the sources hold later answers: run this again with " + platform.needed()
+                            + ", and with a backup or folder from after that change. See " + Release.PAGE);
         }
-        hasStoppedForJava = true;
+        hasStoppedAtChange = true;
         start.warnings()
-                .add("The sources hold later batches, which are left out, because " + java.reason()
+                .add("The sources hold later batches, which are left out, because " + platform.reason()
                         + ". Clients may have been told that those batches were executed. To keep them, add a backup or"
-                        + " folder from after that change, and use Java " + java.needed()
-                        + ". See docs/how-to/release-a-change.md.");
+                        + " folder from after that change, and use " + platform.needed() + ". See " + platform.page()
+                        + ".");
         return false;
     }
 
-    /** Whether a change of the Java release has kept it from executing a certified batch. */
-    boolean hasStoppedForJava() {
-        return hasStoppedForJava;
+    /** The halt of release 1 names no successor. So a log shows it if another release has continued from that state. */
+    private OptionalInt otherWriter() {
+        boolean isOpen = executor.awaitsMigration() && start.group().start().isEmpty();
+        return sources.stream()
+                .filter(source -> isOpen && hasAnsweredNext(source))
+                .flatMapToInt(source -> source.release().stream())
+                .filter(release -> release != Release.NUMBER)
+                .findFirst();
+    }
+
+    private boolean hasAnsweredNext(StoredHistory source) {
+        return source.heads().stream().anyMatch(note -> note.getSequence() > executor.sequence());
+    }
+
+    /** Whether a change of a release has kept it from executing a certified batch. */
+    boolean hasStoppedAtChange() {
+        return hasStoppedAtChange;
     }
 
     /** The certified decisions in the window. Those of retired configurations do not count, because their keys may have leaked. */

@@ -12,6 +12,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.ServiceRecordProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
@@ -26,13 +27,15 @@ import org.kingcobra.bft.schema.RecordCodec;
  *
  * @param services as a replica has mounted them, by ascending tag; empty if they are not known
  * @param settings from which tools make the services, as in {@link GroupConfig#services()}
+ * @param start where the newest release of an embedded group has begun; empty for a group on the network, and in release 1
  */
 public record GroupRecord(
         Genesis genesis,
         ConfigurationChain chain,
         GroupConfig.Rules rules,
         List<ServiceRecordProto> services,
-        SortedMap<String, String> settings) {
+        SortedMap<String, String> settings,
+        Optional<Release.Start> start) {
     /** The name of its file in a replica's folder. */
     public static final String FILE = "group";
 
@@ -57,7 +60,8 @@ public record GroupRecord(
             List<String> parties,
             List<String> operators,
             Optional<Digest> origin,
-            boolean listsClients) {}
+            boolean listsClients,
+            Optional<Release.Start> start) {}
 
     /** The data that a tool needs to mount these services again. */
     public static List<ServiceRecordProto> servicesOf(List<Mount> mounts) {
@@ -76,13 +80,38 @@ public record GroupRecord(
         settings = ImmutableSortedMap.copyOf(settings);
     }
 
-    /** A group that was never reconfigured, and whose services are not known. */
+    /** A group on the network. */
+    public GroupRecord(
+            Genesis genesis,
+            ConfigurationChain chain,
+            GroupConfig.Rules rules,
+            List<ServiceRecordProto> services,
+            SortedMap<String, String> settings) {
+        this(genesis, chain, rules, services, settings, Optional.empty());
+    }
+
+    /** A new embedded group, whose services are not known. */
     public GroupRecord(Genesis genesis, GroupConfig.Rules rules) {
-        this(genesis, ConfigurationChain.of(genesis), rules, List.of(), ImmutableSortedMap.of());
+        this(
+                genesis,
+                ConfigurationChain.of(genesis),
+                rules,
+                List.of(),
+                ImmutableSortedMap.of(),
+                Optional.of(Release.Start.ofNewGroup()));
     }
 
     public GroupRecord with(ConfigurationChain known, List<ServiceRecordProto> mounted) {
-        return new GroupRecord(genesis, known, rules, mounted, settings);
+        return new GroupRecord(genesis, known, rules, mounted, settings, start);
+    }
+
+    public GroupRecord startingAt(Optional<Release.Start> known) {
+        return new GroupRecord(genesis, chain, rules, services, settings, known);
+    }
+
+    /** Where a release begins without an order in the state. On the network, a history's id names the release of its first batch. */
+    public Release.Start startIn(Digest historyId) {
+        return start.orElseGet(() -> new Release.Start(Release.stampOf(historyId.bytes()), 0));
     }
 
     /** The record of a {@code group.yaml}, which does not name the services. */
@@ -150,7 +179,8 @@ public record GroupRecord(
                 List.copyOf(genesis.charter().parties().values()),
                 genesis.charter().operators(),
                 genesis.charter().origin(),
-                genesis.listsClients()));
+                genesis.listsClients(),
+                start));
     }
 
     /** Keeps the links of the chain that prove themselves. Throws {@link IllegalArgumentException} for a malformed genesis. */
@@ -162,7 +192,13 @@ public record GroupRecord(
                 .withStandbys(stored.standbys)
                 .withCharter(new Charter(parties, stored.operators, stored.settings, stored.origin))
                 .withListedClients(stored.listsClients);
-        return new GroupRecord(genesis, ConfigurationChain.of(genesis), stored.rules, stored.services, stored.settings)
+        return new GroupRecord(
+                        genesis,
+                        ConfigurationChain.of(genesis),
+                        stored.rules,
+                        stored.services,
+                        stored.settings,
+                        stored.start)
                 .knowing(stored.chain);
     }
 }

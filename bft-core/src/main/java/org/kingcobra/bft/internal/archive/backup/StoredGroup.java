@@ -36,6 +36,7 @@ import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
@@ -116,6 +117,7 @@ public final class StoredGroup {
         }
         sources.removeIf(each -> each.historyId().equals(Membership.BOOTSTRAP)); // Its decision is about no real batch.
         keepOnly(known.map(GroupRecord::genesis), historyId);
+        requireNoLaterRelease();
         List<StoredHistory> proven = sources.stream()
                 .filter(each -> each.isSigned(recordOf(each).chain()))
                 .toList();
@@ -129,6 +131,16 @@ public final class StoredGroup {
         }
         keepOnly(Optional.empty(), Optional.of(first.historyId()));
         requireOneRecord();
+    }
+
+    /** This release would skip the records that it does not know, and so lose batches. */
+    private void requireNoLaterRelease() throws IOException {
+        for (StoredHistory each : sources) {
+            int writer = each.release().orElse(Release.NUMBER);
+            if (writer > Release.NUMBER) {
+                throw new IOException(each.source() + ": " + LogSalvage.refusalOfLaterLog(writer, Release.NUMBER));
+            }
+        }
     }
 
     /** Without a trusted record, anybody can invent a genesis or rules. With an old one, retired keys can invent a chain. */
@@ -242,7 +254,7 @@ public final class StoredGroup {
     /**
      * The state after the last certified batch. The mounts must be all of the group's services.
      *
-     * @throws MalformedStateException if no state is certified, the mounts or this JVM's Java release do not fit it, or
+     * @throws MalformedStateException if no state is certified, the mounts or this process's releases do not fit it, or
      *     quorums contradict each other
      */
     public Restored restore(List<Mount> mounts) throws MalformedStateException {
@@ -263,7 +275,7 @@ public final class StoredGroup {
         for (StoredHistory each : sources) {
             if (each.voted() > state.executor().sequence()
                     && state.executor().sequence() < lastBatch
-                    && !replay.hasStoppedForJava()) {
+                    && !replay.hasStoppedAtChange()) {
                 state.warnings()
                         .add(each.source() + " knows of batches up to " + each.voted()
                                 + ", but no certified decisions lead there. Clients may have been told that those"
@@ -411,7 +423,9 @@ public final class StoredGroup {
                         mounts,
                         GroupRecord.executionLimits(group.rules()),
                         Ed25519.fastest())
-                .inHistory(historyId);
+                .inHistory(historyId)
+                .startingAt(group.startIn(historyId))
+                .onJava(Runtime.version().feature(), /* isShared= */ true);
         executor.keepPagesIn(new FilePage.Scratch());
         return executor;
     }

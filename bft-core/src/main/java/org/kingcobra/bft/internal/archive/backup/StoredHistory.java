@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ import org.kingcobra.bft.model.Digest;
  * @param heads the unsigned notes on some batches' results
  * @param decided the last batch that it claims to hold
  * @param voted the last batch that it knows of
+ * @param release the last release that has written to the log; empty for a backup
  */
 record StoredHistory(
         Path source,
@@ -50,7 +52,8 @@ record StoredHistory(
         Iterable<Ruling.Signed> rulings,
         List<HeadProto> heads,
         long decided,
-        long voted) {
+        long voted,
+        OptionalInt release) {
     /** A claimed decision, and its batch's digest. The certificate may keep the whole batch in the heap. */
     record Decision(Certificate certificate, Digest batch, Supplier<Message.Decided> read) {}
 
@@ -126,7 +129,8 @@ record StoredHistory(
                         .toList(),
                 heads,
                 signed.stream().mapToLong(Certificate::sequence).max().orElse(0),
-                log.highestSequence(owner));
+                log.highestSequence(owner),
+                LogSalvage.lastRelease(new ReadOnlyStorage(folder)));
     }
 
     /** The decisions whose batches are there too. A batch is logged once, with the replica's WRITE or with the decision. */

@@ -18,8 +18,10 @@ import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
@@ -52,6 +54,16 @@ public final class Successor {
     public static long firstSequence(long recovered, GroupConfig.Rules rules) {
         long interval = rules.checkpointInterval();
         return (recovered + Limits.LAG_BATCHES + interval) / interval * interval;
+    }
+
+    /** The nonce of a successor's genesis. It names this release, so that an audit knows which one has built the first state. */
+    public static ByteString nonce(ByteString random) {
+        return Release.stamp(random, Release.NUMBER);
+    }
+
+    /** The release that has recovered a group. */
+    public static int releaseOf(Genesis successor) {
+        return Release.stampOf(successor.nonce());
     }
 
     /** The state of the first checkpoint. */

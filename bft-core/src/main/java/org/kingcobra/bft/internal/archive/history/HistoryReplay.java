@@ -23,7 +23,7 @@ import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.archive.backup.BackupFile;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
-import org.kingcobra.bft.internal.archive.backup.ReplayJavaCheck;
+import org.kingcobra.bft.internal.archive.backup.ReplayCheck;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.archive.backup.Successor;
 import org.kingcobra.bft.internal.archive.history.BatchRangeIndex.Piece;
@@ -110,16 +110,16 @@ public final class HistoryReplay {
         }
     }
 
-    /** The group has run the next batch on another Java release than this JVM's. */
-    public static final class OtherJavaException extends HistoryException {
-        private final transient ReplayJavaCheck refusal;
+    /** The group has run the next batch on another release of KingCobra or Java. */
+    public static final class OtherPlatformException extends HistoryException {
+        private final transient ReplayCheck refusal;
 
-        OtherJavaException(ReplayJavaCheck refusal) {
+        OtherPlatformException(ReplayCheck refusal) {
             super(refusal.reason());
             this.refusal = refusal;
         }
 
-        public ReplayJavaCheck refusal() {
+        public ReplayCheck refusal() {
             return refusal;
         }
     }
@@ -127,21 +127,22 @@ public final class HistoryReplay {
     private final CertifiedHistory history;
     private final List<Mount> mounts;
     private final Listener listener;
-    private final boolean needsGroupsJava;
-    private final ReplayJavaCheck java = new ReplayJavaCheck();
+    private final boolean needsGroupsPlatform;
+    private final ReplayCheck platform = new ReplayCheck();
 
     /** Unlike the common pool, it has a thread for each core. Signatures take most of the time. */
     private final ForkJoinPool verifiers = new ForkJoinPool();
 
-    private HistoryReplay(CertifiedHistory history, List<Mount> mounts, Listener listener, boolean needsGroupsJava) {
-        this.needsGroupsJava = needsGroupsJava;
+    private HistoryReplay(
+            CertifiedHistory history, List<Mount> mounts, Listener listener, boolean needsGroupsPlatform) {
+        this.needsGroupsPlatform = needsGroupsPlatform;
         this.history = history;
         this.mounts = mounts;
         this.listener = listener;
     }
 
     /**
-     * Executes a history on any Java release. That is safe for a test or an analysis, because each batch must give the
+     * Executes a history on any release of KingCobra and Java. That is safe for a test or an analysis, because each batch must give the
      * recorded answers.
      *
      * @param start the state before its first batch; empty for the bootstrap
@@ -151,18 +152,18 @@ public final class HistoryReplay {
     public static Result run(
             CertifiedHistory history, Optional<BatchExecutor> start, List<Mount> mounts, Listener listener)
             throws IOException {
-        return new HistoryReplay(history, mounts, listener, /* needsGroupsJava= */ false).runFrom(start);
+        return new HistoryReplay(history, mounts, listener, /* needsGroupsPlatform= */ false).runFrom(start);
     }
 
     /**
-     * As {@link #run}, for a verdict or a backup. A difference is then never due to the Java release.
+     * As {@link #run}, for a verdict or a backup. A difference is then never due to those releases.
      *
-     * @throws OtherJavaException before the first batch that the group has run on another Java release
+     * @throws OtherPlatformException before the first batch that the group has run on another of them
      */
-    public static Result runOnGroupsJava(
+    public static Result runOnGroupsPlatform(
             CertifiedHistory history, Optional<BatchExecutor> start, List<Mount> mounts, Listener listener)
             throws IOException {
-        return new HistoryReplay(history, mounts, listener, /* needsGroupsJava= */ true).runFrom(start);
+        return new HistoryReplay(history, mounts, listener, /* needsGroupsPlatform= */ true).runFrom(start);
     }
 
     /**
@@ -196,7 +197,7 @@ public final class HistoryReplay {
     /**
      * Continues a state with the later batches of history folders, for a backup. A history drops the signatures of batches that a
      * checkpoint covers. So the state's executor runs up to the newest checkpoint, whose certificate then covers its snapshot.
-     * A change of the Java release before that checkpoint ends the backup, with a warning.
+     * A change of a release before that checkpoint ends the backup, with a warning.
      */
     public static BackupFile.Contents extend(
             StoredGroup.Restored old, List<Path> folders, GroupConfig group, Consumer<String> warnings)
@@ -211,13 +212,17 @@ public final class HistoryReplay {
         if (later.signedAnswersUntil() > state.sequence()) {
             Certificate signed = later.newest().checkpoint().orElseThrow().certificate();
             try {
-                runOnGroupsJava(
+                runOnGroupsPlatform(
                         later.between(state.sequence() + 1, signed.sequence()), Optional.of(state), List.of(), nobody);
-            } catch (OtherJavaException e) {
+            } catch (OtherPlatformException e) {
+                if (!e.refusal().isAtChange()) {
+                    throw e;
+                }
                 BackupFile.Contents untilChange = signedState(state, folders, group);
-                warnings.accept("The history is longer than this backup, because the group has changed its Java release"
-                        + " after batch " + state.sequence() + ". For the rest, repeat this command with Java "
-                        + e.refusal().needed() + ", and with this backup as --from.");
+                warnings.accept("The history is longer than this backup, because " + e.getMessage()
+                        + ". For the rest, repeat this command with "
+                        + e.refusal().needed()
+                        + ", and with this backup as --from.");
                 return untilChange;
             }
             StateImage image = state.snapshot();
@@ -316,6 +321,9 @@ public final class HistoryReplay {
             throw new DiffersException("after batch " + old.sequence()
                     + " the given services have a state that differs from the recovered state" + USE_THE_RELEASE);
         }
+        if (!platform.allowsRelease(Successor.releaseOf(group.genesis()), old) && needsGroupsPlatform) {
+            throw new OtherPlatformException(platform);
+        }
         BatchExecutor next = executorOf(group, mounts);
         next.restore(new Successor(old, GroupRecord.of(group), from.clockMicros()).state());
         return next;
@@ -348,13 +356,12 @@ public final class HistoryReplay {
 
     private void executeBatch(BatchRange.Step step, BatchExecutor executor, HistoryProof.Span span)
             throws HistoryException {
-        boolean isGroupsJava =
-                java.allowsNextBatch(executor, span.group().rules().checkpointInterval());
-        if (needsGroupsJava && !isGroupsJava) {
-            throw new OtherJavaException(java);
+        boolean isGroupsPlatform = platform.allowsNextBatch(executor);
+        if (needsGroupsPlatform && !isGroupsPlatform) {
+            throw new OtherPlatformException(platform);
         }
         String advice =
-                USE_THE_RELEASE + (isGroupsJava ? "" : ". The group has run that batch on Java " + java.needed());
+                USE_THE_RELEASE + (isGroupsPlatform ? "" : ". The group has run that batch on " + platform.needed());
         long sequence = step.after().sequence();
         CallCollector collector = new CallCollector(executor, listener);
         BatchOutcome execution = executor.apply(

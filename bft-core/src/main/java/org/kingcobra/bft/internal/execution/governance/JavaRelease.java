@@ -35,7 +35,7 @@ public final class JavaRelease {
 
     public JavaRelease(StateSpace space, Configurations configurations) {
         this.configurations = configurations;
-        release = space.cell("java-release", Codec.LONG, 0L);
+        release = space.cell(ReleaseState.JAVA, Codec.LONG, 0L);
         announced = space.map("java-hosts", Codec.CLIENT, Codec.LONG);
     }
 

@@ -94,6 +94,16 @@ public record ServiceSchema(List<Fingerprint> fingerprints) {
         return hashes(version).equals(other.hashes(version));
     }
 
+    /** The settings that both have, with different values. A release may change a service's types, but not the group's values. */
+    public List<String> settingsDifferingFrom(ServiceSchema earlier) {
+        return Maps.difference(hashes(Integer.MAX_VALUE), earlier.hashes(Integer.MAX_VALUE))
+                .entriesDiffering()
+                .keySet()
+                .stream()
+                .filter(Dispatcher::isSetting)
+                .toList();
+    }
+
     /** How a version of a service differs from this schema, and what to do about it. */
     public String differenceOf(Service service, int version) {
         Map<String, Long> declared = declared(service, version);

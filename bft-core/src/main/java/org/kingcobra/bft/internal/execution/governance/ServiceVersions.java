@@ -106,6 +106,11 @@ public final class ServiceVersions {
         return table.get();
     }
 
+    /** The standard services switch with the release, without waiting for announcements. */
+    public void enterRelease(Table changed) {
+        table.set(changed);
+    }
+
     /** Takes over the versions of a recovered group. */
     public void inherit(ServiceVersions old) {
         table.set(old.table());

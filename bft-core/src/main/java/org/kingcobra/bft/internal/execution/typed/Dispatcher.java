@@ -33,6 +33,9 @@ public interface Dispatcher extends RequestTarget, ServiceAdapter {
     /** The newest version that the constructor has declared. */
     int newestVersion();
 
+    /** Whether its version is the number of KingCobra's release. */
+    boolean isStandard();
+
     /** The validation rules of its requests, in all versions. */
     List<Constraints> constraints();
 

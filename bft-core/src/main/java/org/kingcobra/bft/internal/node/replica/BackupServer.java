@@ -34,11 +34,14 @@ final class BackupServer {
     private final OrderingReplica order;
     private final StateTransfer transfer;
     private final BreakerVoting breakers;
+    private final CheckpointRequests checkpoints;
     private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
 
     private final PeerRateLimit decisionBytes = new PeerRateLimit(DECISION_BYTES_PER_PERIOD, 250_000);
 
-    BackupServer(OrderingReplica order, StateTransfer transfer, BreakerVoting breakers) {
+    BackupServer(
+            OrderingReplica order, StateTransfer transfer, BreakerVoting breakers, CheckpointRequests checkpoints) {
+        this.checkpoints = checkpoints;
         this.breakers = breakers;
         this.order = order;
         this.transfer = transfer;
@@ -54,6 +57,10 @@ final class BackupServer {
             breakers.onApproval(key, approval);
             breakers.signersOf(approval.ruling()).forEach(signer -> response.addApprovers(signer.key()));
         });
+        if (request.hasCheckpointAt()) {
+            checkpoints.ask(asker, request.getCheckpointAt(), nowMicros);
+            response.setTakesCheckpoints(true);
+        }
         if (request.hasConfiguration()) {
             breakers.rulingsAfter(order.stableSequence()).forEach(signed -> response.addRulings(signed.encode()));
             breakers.vote().map(RecordCodec.of(Ruling.class)::encode).ifPresent(response::setBreakerVote);

@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -110,14 +111,16 @@ final class BootstrapConsensus {
         return proof;
     }
 
-    /** A valid batch holds one list of tokens. */
+    /** A valid batch holds one list of tokens, and names this release. */
     private final class TokenValidation implements Validation {
+        private boolean isValid(ByteString joined) {
+            return BootstrapProof.release(joined) == Release.NUMBER
+                    && BootstrapProof.areTokens(joined, genesis, signatures);
+        }
+
         @Override
         public Verdict judge(Batch batch, long sequence) {
-            return batch.envelopes().size() == 1
-                            && BootstrapProof.areTokens(batch.envelopes().get(0), genesis, signatures)
-                    ? Verdict.VALID
-                    : Verdict.INVALID;
+            return batch.envelopes().size() == 1 && isValid(batch.envelopes().get(0)) ? Verdict.VALID : Verdict.INVALID;
         }
 
         @Override
@@ -132,7 +135,7 @@ final class BootstrapConsensus {
 
         @Override
         public Applicant admits(ByteString envelope, Digest digest) {
-            return BootstrapProof.areTokens(envelope, genesis, signatures)
+            return isValid(envelope)
                     ? Applicant.of(genesis.replicas().get(id))
                     : Applicant.refused("expected the tokens of a quorum");
         }

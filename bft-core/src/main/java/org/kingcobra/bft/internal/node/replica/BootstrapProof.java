@@ -10,6 +10,7 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.BootstrapProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
@@ -22,15 +23,22 @@ import org.kingcobra.bft.model.SignatureCheck;
  * <p>Each new data folder gets a random token. Bootstrapping the same group twice therefore yields different proofs,
  * and hence distinguishable histories. Anyone can verify the proof.
  *
- * @param tokens Q times a replica id (1 byte) and its {@link BootToken}, by ascending id
+ * @param tokens Q times a replica id (1 byte) and its {@link BootToken}, by ascending id. The number of the release follows
+ *     (1 byte), except in release 1
  */
 public record BootstrapProof(Certificate decision, ByteString tokens) {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra history 1");
     private static final int ENTRY_BYTES = 1 + BootToken.BYTES;
 
-    /** The id of the history that begins here. */
+    /** The id of the history that begins here. It names the release of the first batch, for every reader of that history. */
     public Digest historyId() {
-        return Digest.hasher().addSized(DOMAIN).add(tokens).digest();
+        Digest id = Digest.hasher().addSized(DOMAIN).add(tokens).digest();
+        return release(tokens) == Release.FIRST ? id : new Digest(Release.stamp(id.bytes(), release(tokens)));
+    }
+
+    /** The release that has bootstrapped the history. */
+    static int release(ByteString joined) {
+        return joined.size() % ENTRY_BYTES == 1 ? Byte.toUnsignedInt(joined.byteAt(joined.size() - 1)) : Release.FIRST;
     }
 
     public boolean isValid(Genesis genesis, SignatureCheck signatures) {
@@ -55,10 +63,18 @@ public record BootstrapProof(Certificate decision, ByteString tokens) {
     }
 
     static ByteString join(SortedMap<Integer, ByteString> tokens) {
-        return ByteString.copyFrom(tokens.entrySet().stream()
-                .map(token -> ByteString.copyFrom(new byte[] {token.getKey().byteValue()})
-                        .concat(token.getValue()))
+        return join(tokens, Release.NUMBER);
+    }
+
+    private static ByteString join(SortedMap<Integer, ByteString> tokens, int release) {
+        ByteString joined = ByteString.copyFrom(tokens.entrySet().stream()
+                .map(token -> oneByte(token.getKey()).concat(token.getValue()))
                 .toList());
+        return release > Release.FIRST ? joined.concat(oneByte(release)) : joined;
+    }
+
+    private static ByteString oneByte(int number) {
+        return ByteString.copyFrom(new byte[] {(byte) number});
     }
 
     private static SortedMap<Integer, ByteString> split(ByteString joined) {
@@ -71,11 +87,11 @@ public record BootstrapProof(Certificate decision, ByteString tokens) {
 
     /** Whether the bytes are the signed tokens of exactly Q replicas, in their only encoding. */
     static boolean areTokens(ByteString joined, Genesis genesis, SignatureCheck signatures) {
-        if (joined.size() != genesis.size().quorum() * ENTRY_BYTES) {
+        if (joined.size() / ENTRY_BYTES != genesis.size().quorum()) {
             return false;
         }
         SortedMap<Integer, ByteString> tokens = split(joined);
-        return join(tokens).equals(joined)
+        return join(tokens, release(joined)).equals(joined)
                 && tokens.lastKey() < genesis.size().n()
                 && tokens.entrySet().stream()
                         .allMatch(token -> BootToken.isSigned(

@@ -70,7 +70,7 @@ public final class GroupLauncher implements Replicas.Launcher {
             }
 
             Map<Integer, String> outdated =
-                    folder.checkVotes(options.folder().get().durability());
+                    folder.prepareStart(options.folder().get().durability());
             group = EmbeddedGroup.start(
                     new EmbeddedGroup.Founders(folder.genesis(), folder.identities(), outdated),
                     options,

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.runtime.net;
 
 import java.util.Optional;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHello;
 import org.kingcobra.bft.internal.util.wire.LinkHelloOrBuilder;
@@ -10,8 +11,13 @@ import org.kingcobra.bft.model.Digest;
 final class HandshakeCheck {
     private HandshakeCheck() {}
 
-    /** Both sides need the same format. */
+    /** Both sides need the same format, and two replicas the same release. */
     static Optional<String> mismatch(LinkHelloOrBuilder own, LinkHello peers) {
+        boolean isOfReplicas = peers.getLane() == Lane.ORDER_LANE || peers.getLane() == Lane.BULK_LANE;
+        if (isOfReplicas && own.getRelease() != peers.getRelease()) {
+            return Optional.of("one replica runs " + Release.describe(own.getRelease()) + ", and the other "
+                    + Release.describe(Math.max(Release.FIRST, peers.getRelease())) + ": see " + Release.PAGE);
+        }
         if (own.getFormat() != peers.getFormat()) {
             return Optional.of("incompatible format versions: one side uses version " + own.getFormat()
                     + ", and the other version " + peers.getFormat() + ": run the same release on both");

@@ -36,6 +36,7 @@ import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.runtime.embedded.EmbeddedGroup;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
@@ -56,9 +57,11 @@ public final class BackupProvider implements Backups.Provider {
             throws IOException, InterruptedException {
         NetworkLauncher.requireNetty();
         try (ClientEndpoint endpoint = ClientEndpoint.monitor(config, key)) {
-            return new BackupTaker(
-                            GroupRecord.of(config), config.historyId(), endpoint::askForBackup, pace.bytesPerSecond())
-                    .take(file, pace.timeout());
+            return take(
+                    new BackupTaker(
+                            GroupRecord.of(config), config.historyId(), endpoint::askForBackup, pace.bytesPerSecond()),
+                    file,
+                    pace);
         }
     }
 
@@ -75,12 +78,21 @@ public final class BackupProvider implements Backups.Provider {
                                 .get(replica)
                                 .answerBackup(RunningReplica.AUTHORITY, Inbox.CLIENTS, Inbox.UNNAMED, request.build())
                         : CompletableFuture.completedFuture(BackupResponse.getDefaultInstance());
-        return new BackupTaker(
-                        embedded.replicas().get(0).record(group.configurations()),
-                        Optional.empty(),
-                        donors,
-                        pace.bytesPerSecond())
-                .take(file, pace.timeout());
+        GroupRecord record = embedded.replicas().get(0).record(group.configurations());
+        return take(new BackupTaker(record, Optional.empty(), donors, pace.bytesPerSecond()), file, pace);
+    }
+
+    private static Backups.Backup take(BackupTaker taker, Path file, Backups.Pace pace)
+            throws IOException, InterruptedException {
+        Backups.Backup backup = taker.take(file, pace.timeout());
+        if (taker.hasTail()) {
+            LoggerFactory.getLogger(Backups.class)
+                    .warn(
+                            "the backup is complete, but does not end on a checkpoint, because the group is of release 1 or"
+                                    + " does not order. Only the group's present release recovers it. See {}",
+                            Release.PAGE);
+        }
+        return backup;
     }
 
     @Override
@@ -136,7 +148,7 @@ public final class BackupProvider implements Backups.Provider {
         Charter charter =
                 succession.map(proof -> Charter.NONE.withOrigin(proof.origin())).orElse(Charter.NONE);
         Genesis genesis = GroupFolder.newGenesis(
-                        rules.commitIn(Identities.nonce()), ids, voters, Optional.of(authority))
+                        rules.commitIn(Successor.nonce(Identities.nonce())), ids, voters, Optional.of(authority))
                 .withCharter(charter)
                 .withListedClients(known.config().isEmpty()); // Only its own process could reach an embedded group.
         Map<ClientId, ByteString> consents = new TreeMap<>();

@@ -37,6 +37,7 @@ import org.kingcobra.bft.internal.runtime.net.TlsContexts;
 import org.kingcobra.bft.internal.runtime.net.Transport;
 import org.kingcobra.bft.internal.runtime.net.TransportHandler;
 import org.kingcobra.bft.internal.util.CallScope;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
@@ -319,11 +320,17 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         transport
                 .connection(replica, lane)
                 .ifPresentOrElse(
-                        link -> link.send(
-                                FrameKind.BACKUP,
-                                request.setNumber(call.number).build().toByteString()),
+                        link -> link.send(FrameKind.BACKUP, encode(request, call.number, link)),
                         () -> call.response.complete(BackupResponse.getDefaultInstance()));
         return call.response;
+    }
+
+    /** A group of release 1 is backed up before its switch, and would close the link on a field that it does not know. */
+    private static ByteString encode(BackupRequest.Builder request, long number, Connection link) {
+        BackupRequest.Builder sent = request.clone().setNumber(number);
+        return (LinkCodec.release(link) == Release.FIRST ? sent.clearCheckpointAt() : sent)
+                .build()
+                .toByteString();
     }
 
     @Override
@@ -442,7 +449,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 Maps.transformValues(report.getThreadNanosMap(), Duration::ofNanos),
                 new Split.Trace(LinkCodec.prefixes(report.getHeads()), LinkCodec.prefixes(report.getStates())),
                 LinkCodec.catchUp(report),
-                LinkCodec.breakers(report));
+                LinkCodec.breakers(report),
+                LinkCodec.release(link));
     }
 
     /** Waits until the replicas have answered a new probe, or until the timeout. */
@@ -509,7 +517,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
-        return LinkCodec.hello(configurations())
+        return LinkCodec.hello(configurations(), lane)
                 .setSession(session)
                 .setHistory(historyId.map(Digest::bytes).orElse(ByteString.EMPTY));
     }

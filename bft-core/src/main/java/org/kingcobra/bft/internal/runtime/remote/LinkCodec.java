@@ -22,7 +22,9 @@ import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
 import org.kingcobra.bft.internal.runtime.net.Connection;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkBusy;
 import org.kingcobra.bft.internal.util.wire.LinkCatchUp;
 import org.kingcobra.bft.internal.util.wire.LinkChainHead;
@@ -47,15 +49,32 @@ import org.kingcobra.bft.status.ServiceStatus;
 
 /** The payloads of link.proto. A decoder throws {@link InvalidProtocolBufferException} for any bytes that are malformed. */
 public final class LinkCodec {
+    /**
+     * The version of the links of clients and monitors. It never rises, because clients of all releases are served. Send a new
+     * field only if the other side's hello names a release that knows it.
+     */
+    private static final int CLIENT_FORMAT = 2;
+
     /** The largest result, with room for its status and mark. */
     private static final int READ_REPLY_BYTES_MAX = Limits.RESULT_BYTES_MAX + (16 << 10);
 
     private LinkCodec() {}
 
-    static LinkHello.Builder hello(ConfigurationChain chain) {
+    static LinkHello.Builder hello(ConfigurationChain chain, Lane lane) {
+        return hello(lane).setConfiguration(chain.newest().number());
+    }
+
+    /** The fields by which the two sides of a link decide whether they understand each other. */
+    public static LinkHello.Builder hello(Lane lane) {
+        boolean isOfReplicas = lane == Lane.ORDER_LANE || lane == Lane.BULK_LANE;
         return LinkHello.newBuilder()
-                .setFormat(MessageCodec.FORMAT_VERSION)
-                .setConfiguration(chain.newest().number());
+                .setFormat(isOfReplicas ? MessageCodec.FORMAT_VERSION : CLIENT_FORMAT)
+                .setRelease(Release.NUMBER);
+    }
+
+    /** The release of the other side of a link. */
+    static int release(Connection link) {
+        return Math.max(Release.FIRST, link.hello().getRelease());
     }
 
     static ByteString encode(long number) {

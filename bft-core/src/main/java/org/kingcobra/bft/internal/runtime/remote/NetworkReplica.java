@@ -190,6 +190,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
         checkKey(config.chain(), id, member.identity().id());
         Path data = options.data().orElse(GroupFolder.replica(config.keyFolder(), id));
+        FolderRelease.check(config, member, data);
         boolean needsHistory = !config.chain().newest().parties().isEmpty() && !options.isHistoryOff();
         ReplicaOptions resolved =
                 needsHistory ? options.withHistory(options.history().orElse(data.resolve("history"))) : options;

@@ -85,7 +85,14 @@ public final class PartyRecovery implements Backups.Rebuilt {
                 lost.rules(Optional.of(rules).filter(wanted -> !wanted.equals(old.rules()))),
                 old.services(),
                 old.keyFolder());
-        genesis = terms.genesis().withCharter(terms.genesis().charter().withOrigin(succession.origin()));
+        Genesis agreed = terms.genesis();
+        genesis = new Genesis(
+                        Successor.nonce(agreed.nonce()),
+                        agreed.replicas(),
+                        agreed.authorityKeys(),
+                        agreed.authorityThreshold())
+                .withStandbys(agreed.standbys())
+                .withCharter(agreed.charter().withOrigin(succession.origin()));
         successor = lost.successor(genesis, terms.rules(), succession.clockMicros());
     }
 

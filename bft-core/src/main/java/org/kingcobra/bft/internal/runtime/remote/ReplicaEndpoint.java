@@ -226,7 +226,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
-        return LinkCodec.hello(configurations())
+        return LinkCodec.hello(configurations(), peers.map(LinkHello::getLane).orElse(Lane.ORDER_LANE))
                 .setSession(session)
                 .setHistory(owner.historyId().map(Digest::bytes).orElse(ByteString.EMPTY))
                 .setConfigurations(peers.map(

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.util.Release;
 
 /**
  * Extracts every readable record from a damaged log, including those after the damage.
@@ -52,6 +54,23 @@ public final class LogSalvage {
         return storage.files().contains(FirstBoot.TOKEN)
                 || Stream.of(LogFiles.SEGMENT, LogFiles.MARKS, LogFiles.SNAPSHOT, LogFiles.PAGES)
                         .anyMatch(kind -> !LogFiles.numbers(storage, kind).isEmpty());
+    }
+
+    /** The release that has written the newest segment; empty without a readable one. */
+    public static OptionalInt lastRelease(Storage storage) {
+        for (long index : LogFiles.numbers(storage, LogFiles.SEGMENT).descendingSet()) {
+            Optional<SegmentHeader> header = SegmentHeader.of(storage.read(SegmentWriter.file(index)));
+            if (header.isPresent()) {
+                return OptionalInt.of(header.get().release());
+            }
+        }
+        return OptionalInt.empty();
+    }
+
+    /** The reason why a release does not read the log of a later one. */
+    public static String refusalOfLaterLog(long writer, long own) {
+        return "the write-ahead log is of " + Release.describe(writer) + ", and this is the older "
+                + Release.describe(own) + ". No file was changed: use release " + writer + ". See " + Release.PAGE;
     }
 
     /** The owners that the files name. A folder has several if it was mixed from others. */

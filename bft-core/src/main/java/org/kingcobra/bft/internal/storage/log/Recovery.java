@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
-import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.storage.log.Frame.Chain;
 import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.storage.log.LogFiles.SyncMarks;
@@ -78,14 +77,10 @@ final class Recovery {
         }
     }
 
-    /** A log of another release is not damaged. Taking it for damaged would discard its votes. */
-    private static void requireKnownFormat(SegmentHeader header) {
-        if (header.format() != MessageCodec.FORMAT_VERSION) {
-            throw new GroupStartException(
-                    "the write-ahead log is of another release: "
-                            + SegmentWriter.file(header.index()) + " has format version " + header.format()
-                            + ", and this replica reads only version " + MessageCodec.FORMAT_VERSION
-                            + ". Start it with the release that wrote the log, or with an empty data folder so that it rejoins");
+    /** A log of a later release is not damaged. Taking it for damaged would discard its votes. */
+    private void requireKnownFormat(SegmentHeader header) {
+        if (header.release() > settings.release()) {
+            throw new GroupStartException(LogSalvage.refusalOfLaterLog(header.release(), settings.release()));
         }
     }
 
@@ -181,7 +176,9 @@ final class Recovery {
                     Optional.ofNullable(readable.get(read.header().index() + 1));
             Optional<List<LocatedFrame>> counted = next.flatMap(read::until);
             if (read.header().index() == begin) {
-                read.header().carried().forEach(this::takeRecord);
+                read.header()
+                        .carried()
+                        .forEach(record -> takeRecord(record, read.header().release()));
             }
             take(read, counted.orElse(read.frames()));
             segment = counted.isPresent() ? next : Optional.empty();
@@ -194,8 +191,9 @@ final class Recovery {
         for (LocatedFrame located : frames) {
             Frame frame = located.frame();
             chain = Chain.endingIn(frame);
-            Optional<LogRecord> entry =
-                    frame.kind() == FrameKind.RECORD ? takeRecord(frame.payload()) : Optional.empty();
+            Optional<LogRecord> entry = frame.kind() == FrameKind.RECORD
+                    ? takeRecord(frame.payload(), segment.header().release())
+                    : Optional.empty();
             if (entry.isPresent()) {
                 int offset = Math.toIntExact(located.end() - frame.bytes());
                 SegmentHeader header = segment.header();
@@ -208,13 +206,16 @@ final class Recovery {
         last = Optional.of(segment);
     }
 
-    private Optional<LogRecord> takeRecord(ByteString record) {
+    private Optional<LogRecord> takeRecord(ByteString record, int release) {
         Optional<LogRecord> entry = LogRecordCodec.decode(record);
         if (entry.isEmpty()) {
             lose("its log holds a malformed record in or after frame " + chain.position());
             return entry;
         }
-        records.add(entry.get());
+        // The batches after a switch run on this release, so the results of an earlier one bind no replay.
+        if (release == settings.release() || !(entry.get() instanceof LogRecord.Executed)) {
+            records.add(entry.get());
+        }
         if (entry.get() instanceof LogRecord.Decided decision) {
             decided.add(decision.decision().sequence());
         }

@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.storage.log.LogFiles.SyncMarks;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.internal.util.Release;
 
 /**
  * The write-ahead log of one replica.
@@ -518,14 +519,19 @@ public final class ReplicaLog {
      *     for frames
      * @param segmentBytes the size at which a segment ends
      * @param ring the capacity for votes that outlive the log
+     * @param release the release that reads and writes the log
      */
-    public record LogSettings(ByteString owner, long salt, int segmentBytes, VoteRing.Capacity ring) {
+    public record LogSettings(ByteString owner, long salt, int segmentBytes, VoteRing.Capacity ring, int release) {
         public static final int SEGMENT_BYTES = 64 << 20;
 
         public LogSettings {
             checkArgument(!owner.isEmpty(), "expected an owner");
             checkArgument(segmentBytes >= 1, "expected segments of at least 1 byte, got %s", segmentBytes);
             checkArgument(salt != Frame.OPENING, "expected a salt that is not the opening of files");
+        }
+
+        public LogSettings(ByteString owner, long salt, int segmentBytes, VoteRing.Capacity ring) {
+            this(owner, salt, segmentBytes, ring, Release.NUMBER);
         }
 
         public LogSettings(ByteString owner, long salt, int segmentBytes) {

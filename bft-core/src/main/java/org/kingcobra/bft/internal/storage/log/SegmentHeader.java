@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Digest;
  *     before {@code begin}
  * @param carried the newest record of each {@link Retention} topic, copied into the header so that deleting older
  *     segments cannot lose it
- * @param format the number of its records' format version, which this release may not know
+ * @param release the release that has written it, which may be a later one
  */
 record SegmentHeader(
         ByteString owner,
@@ -37,7 +37,7 @@ record SegmentHeader(
         LoggedIncarnation incarnation,
         Cut cut,
         List<ByteString> carried,
-        int format) {
+        int release) {
     SegmentHeader {
         carried = ImmutableList.copyOf(carried);
     }
@@ -54,7 +54,7 @@ record SegmentHeader(
                 .setIncarnation(incarnation.nonce())
                 .setDurable(incarnation.isDurable())
                 .addAllCarried(carried)
-                .setFormat(format);
+                .setFormat(release + 1);
         if (!cut.equals(Cut.NONE)) {
             header.setCut(CutProto.newBuilder()
                     .setSequence(cut.sequence())
@@ -84,7 +84,7 @@ record SegmentHeader(
                     new LoggedIncarnation(header.getIncarnation(), header.getDurable()),
                     cut(header),
                     header.getCarriedList(),
-                    header.getFormat()));
+                    header.getFormat() - 1));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }

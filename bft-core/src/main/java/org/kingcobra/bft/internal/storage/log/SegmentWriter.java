@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
-import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.storage.log.Frame.Chain;
 import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.Cut;
@@ -116,7 +115,7 @@ final class SegmentWriter {
                 incarnation,
                 cut,
                 carried,
-                MessageCodec.FORMAT_VERSION);
+                settings.release());
         Frame opening = chain.next(FrameKind.SEGMENT, header.encode());
         storage.delete(file(next)); // A crash or a failed write may have left a part of it.
         Storage.Outcome outcome = storage.append(file(next), opening.encode(Frame.OPENING));

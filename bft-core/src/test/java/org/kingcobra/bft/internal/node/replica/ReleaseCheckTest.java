@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.ClientInstance;
 
 /** A replica that stops is a whole group, so that its stop ends no other replica's step. */
-class JavaReleaseCheckTest {
+class ReleaseCheckTest {
     private final InMemoryGroup group = new InMemoryGroup(1, InMemoryGroup.SETTINGS.withWindow(2, 16));
     private final InMemoryGroup.Node replica = group.replica(0);
 

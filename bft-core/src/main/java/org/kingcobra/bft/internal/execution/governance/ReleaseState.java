@@ -1,0 +1,84 @@
+package org.kingcobra.bft.internal.execution.governance;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.model.MalformedStateException;
+
+/**
+ * What a state says about releases. Any release can read this from any checkpoint, without restoring it.
+ *
+ * @param last the release that has executed the last batch
+ * @param ordered the release that the authority has ordered for the next checkpoint; 0 if there is none
+ * @param javaRelease the stored value of {@link JavaRelease}
+ */
+public record ReleaseState(long last, long ordered, long javaRelease) {
+    static final String LAST = "release";
+    static final String ORDERED = "ordered-release";
+    static final String JAVA = "java-release";
+
+    /** Reads the cells from a whole state. */
+    public static ReleaseState of(StateImage state) throws MalformedStateException {
+        List<ByteString> pages = new ArrayList<>();
+        for (int index : pagesIn(state)) {
+            if (index < 0 || index >= state.pages().size()) {
+                throw new MalformedStateException("expected as many pages as the summary of a state names");
+            }
+            pages.add(state.pages().get(index).bytes());
+        }
+        return of(state, pages);
+    }
+
+    /** The indexes of the pages that hold the cells. It reads only the summary. */
+    public static List<Integer> pagesIn(StateImage state) throws MalformedStateException {
+        return List.copyOf(cellsIn(state).values());
+    }
+
+    /** Reads the cells from the summary of a state and its {@link #pagesIn}. */
+    public static ReleaseState of(StateImage summary, List<ByteString> pages) throws MalformedStateException {
+        Map<String, Long> cells = new TreeMap<>();
+        Iterator<ByteString> page = pages.iterator();
+        for (String name : cellsIn(summary).keySet()) {
+            cells.put(name, Codec.LONG.decode(page.next()));
+        }
+        return new ReleaseState(
+                cells.getOrDefault(LAST, (long) Release.FIRST),
+                cells.getOrDefault(ORDERED, 0L),
+                cells.getOrDefault(JAVA, 0L));
+    }
+
+    private static SortedMap<String, Integer> cellsIn(StateImage state) throws MalformedStateException {
+        SortedMap<String, Integer> indexes = new TreeMap<>();
+        int index = 0;
+        for (StateImage.SpaceLayout core : Iterables.limit(state.layout(), 1)) {
+            for (StateImage.CollectionLayout collection : core.collections()) {
+                if (List.of(LAST, ORDERED, JAVA).contains(collection.name())) {
+                    indexes.put(collection.name(), index);
+                }
+                index += collection.pages();
+            }
+        }
+        return indexes;
+    }
+
+    /** The release of the next batch, if this is the state at a checkpoint. */
+    public long afterCheckpoint(Platform own) {
+        return isHaltedByJava(own) ? own.release() : Math.max(last, ordered);
+    }
+
+    /**
+     * Release 1 can halt only for a change of Java. So a switch from it orders the next Java release, which nobody installs,
+     * and any later release may continue.
+     */
+    boolean isHaltedByJava(Platform own) {
+        return last == Release.FIRST && own.release() > last && own.java() > 0 && javaRelease == own.java() + 1;
+    }
+}
