@@ -109,9 +109,14 @@ public record GroupRecord(
         return new GroupRecord(genesis, chain, rules, services, settings, known);
     }
 
-    /** Where a release begins without an order in the state. On the network, a history's id names the release of its first batch. */
+    /**
+     * Where a release begins without an order in the state. On the network, a history's id names the release of its first batch,
+     * or else the genesis of a recovered group does.
+     */
     public Release.Start startIn(Digest historyId) {
-        return start.orElseGet(() -> new Release.Start(Release.stampOf(historyId.bytes()), 0));
+        int first =
+                historyId.equals(genesis.groupId()) ? Successor.releaseOf(genesis) : Release.stampOf(historyId.bytes());
+        return start.orElse(new Release.Start(first, 0));
     }
 
     /** The record of a {@code group.yaml}, which does not name the services. */
