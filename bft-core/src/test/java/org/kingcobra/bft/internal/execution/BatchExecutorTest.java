@@ -118,6 +118,7 @@ class BatchExecutorTest {
         ByteString envelope = envelope(1, 1, "buy milk");
         byte[] forged = envelope.toByteArray();
         forged[forged.length - 1] ^= 1;
+        harness.order(ByteString.EMPTY); // The first batch records the release.
         var stateBefore = stateBesideTheChain();
         var headBefore = harness.chainHead();
         assertEquals(List.of(), harness.order(ByteString.copyFrom(forged)));

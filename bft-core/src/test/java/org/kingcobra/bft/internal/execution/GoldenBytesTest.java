@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -50,6 +51,8 @@ class GoldenBytesTest {
     @Test
     void aSignedReplyTheChainAndTheRoots() {
         ServiceHarness harness = ServiceHarness.withOnly(Register.MOUNT);
+        // A state of release 1 must keep its bytes, or it could not be restored.
+        harness.unwrap(BatchExecutor.class).asRelease(Release.FIRST).startingAt(new Release.Start(Release.FIRST, 0));
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("hello"));
         assertEquals(golden("chain head"), harness.chainHead().toString());
         assertEquals(golden("state roots"), harness.stateRoots().toString());

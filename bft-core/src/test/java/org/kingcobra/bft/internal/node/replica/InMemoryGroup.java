@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.HandlerObserver;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
@@ -37,10 +38,12 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
+import org.kingcobra.bft.internal.storage.log.VoteRing;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -121,6 +124,10 @@ final class InMemoryGroup {
         return membership;
     }
 
+    Genesis genesis() {
+        return genesis;
+    }
+
     Identity identity(int number) {
         return replicas.get(number);
     }
@@ -146,6 +153,7 @@ final class InMemoryGroup {
         });
         ExecutionLimits rules = new ExecutionLimits(settings.window(), settings.checkpointInterval());
         return at.customize.apply(new BatchExecutor(genesis, check, List.of(counter), rules.withStoredBytesMax(1 << 30))
+                .asRelease(at.release)
                 .observedBy(new HandlerObserver() {
                     @Override
                     public void entered(Optional<Breaker> run, Supplier<String> description) {
@@ -266,6 +274,12 @@ final class InMemoryGroup {
         boolean isCutOffByInstall;
 
         UnaryOperator<BatchExecutor> customize = UnaryOperator.identity();
+        /** The release of its next start. Replicas of different releases do not hear each other. */
+        int release = Release.NUMBER;
+
+        /** If set, it takes the reason when the replica stops for its release or its services. */
+        Optional<List<String>> stops = Optional.empty();
+
         boolean miscounts;
 
         /** The runs of the handler that exceed the limit here. */
@@ -311,7 +325,7 @@ final class InMemoryGroup {
 
         LogSettings log() {
             ByteString owner = genesis.groupId().bytes().concat(ByteString.copyFromUtf8("" + number));
-            return new LogSettings(owner, 0x5eed_0000_0000L + starts, segmentBytes);
+            return new LogSettings(owner, 0x5eed_0000_0000L + starts, segmentBytes, VoteRing.Capacity.DEFAULT, release);
         }
 
         /** The boot from the present disk. This changes the disk as a start does. */
@@ -373,7 +387,7 @@ final class InMemoryGroup {
         }
 
         private boolean isHeard(int to) {
-            return !isCutOff && !nodes.get(to).isCutOff;
+            return !isCutOff && !nodes.get(to).isCutOff && nodes.get(to).release == release;
         }
 
         @Override
@@ -416,6 +430,10 @@ final class InMemoryGroup {
             try {
                 node.ifPresent(step);
             } catch (OutOfMemoryError givenUp) {
+                crash(100);
+            } catch (IncompatibleServicesException unfit) {
+                stops.orElseThrow(() -> unfit).add(String.valueOf(unfit.getMessage()));
+                node().stop();
                 crash(100);
             } catch (StaleExecutionException stale) {
                 crash(100);

@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.internal.util.wire.BootRecord.Verdict;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
@@ -78,6 +79,17 @@ class StartupTest {
                         .mapToObj(id -> voters.sign(id, KEYS.get(id), SignedKind.ACCEPT, new Slot(0, 0, 1), batch))
                         .toList()),
                 tokens);
+    }
+
+    @Test
+    void aHistoryIdNamesTheReleaseOfItsBootstrapAndThatOfReleaseOneStaysValid() {
+        BootstrapProof now = bootstrap("folder", 0, 1, 2);
+        BootstrapProof released = signed(now.tokens().substring(0, now.tokens().size() - 1), 0, 1, 2);
+
+        assertEquals(Release.NUMBER, Release.stampOf(now.historyId().bytes()));
+        assertEquals(Release.FIRST, Release.stampOf(released.historyId().bytes()));
+        assertTrue(now.isValid(FOUR, Ed25519.fastest()));
+        assertTrue(released.isValid(FOUR, Ed25519.fastest()));
     }
 
     /** One process of replica 3, on its folder "new". */

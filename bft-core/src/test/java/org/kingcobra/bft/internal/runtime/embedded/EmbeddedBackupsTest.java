@@ -33,9 +33,12 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.internal.archive.backup.BackupFile;
+import org.kingcobra.bft.internal.archive.backup.BackupTaker;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.runtime.Inbox;
+import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.runtime.remote.LostGroup;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -60,6 +63,39 @@ class EmbeddedBackupsTest {
             IntStream.range(0, lines).forEach(line -> append(client, "line " + line));
             return Backups.take(group, file);
         }
+    }
+
+    /** A backup that ends with batches, as that of a group which takes no checkpoint for it. */
+    private static void takeWithTail(ReplicaGroup group, Path out) throws IOException, InterruptedException {
+        RunningReplica only = ((EmbeddedGroup) group).replicas().get(0);
+        BackupTaker.Donors donor = (replica, request) -> only.answerBackup(
+                RunningReplica.AUTHORITY,
+                Inbox.CLIENTS,
+                Inbox.UNNAMED,
+                request.clearCheckpointAt().build());
+        BackupTaker taker = new BackupTaker(only.record(group.configurations()), Optional.empty(), donor, 1 << 30);
+        taker.take(out, Backups.Pace.DEFAULT.timeout());
+        assertTrue(taker.hasTail());
+    }
+
+    private void backUpWithTail(int lines) throws IOException, InterruptedException {
+        try (ReplicaGroup group = Replicas.embedded(1, Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            IntStream.range(0, lines).forEach(line -> append(client, "line " + line));
+            takeWithTail(group, file);
+        }
+    }
+
+    @Test
+    void aBackupEndsOnACheckpointThatHoldsEveryAcknowledgedCommand() throws Exception {
+        Backups.Backup backup = backUp(1, 2);
+
+        StoredGroup.Restored state = new StoredGroup(file).restoreCertified(List.of(Chronicle.MOUNT));
+
+        assertEquals(backup.sequence(), state.executor().sequence());
+        assertEquals(
+                List.of("line 0", "line 1"),
+                state.executor().service(Chronicle.class).lines());
     }
 
     private Backups.Recovery recover(Mount... mounts) throws IOException {
@@ -129,7 +165,7 @@ class EmbeddedBackupsTest {
 
     @Test
     void aRecoveryEndsBeforeAForgedBatchAlthoughTheChecksumFits() throws Exception {
-        backUp(1, 5);
+        backUpWithTail(5);
         forge("line 3");
 
         StoredGroup.Restored state = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
@@ -142,7 +178,7 @@ class EmbeddedBackupsTest {
 
     @Test
     void backupsWithGapsCompleteEachOtherInAnyOrder() throws Exception {
-        backUp(1, 6);
+        backUpWithTail(6);
         StoredGroup.Restored real = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
         List<Path> halves = List.of(folder.resolve("even"), folder.resolve("odd"));
         for (Path half : halves) {
@@ -240,15 +276,17 @@ class EmbeddedBackupsTest {
         return new LostGroup(List.of(from), Optional.empty(), List.of(Chronicle.MOUNT)).rehearse();
     }
 
-    /** Every release must recover this sample, so it is never renewed after the first one. */
+    /** Release 1 has written this sample, so it is never renewed. */
     @Test
-    void theKeptBackupOfVersionOneIsRecovered() throws Exception {
+    void aBackupWithBatchesOfReleaseOneIsRefusedWithTheStepsThatWork() throws Exception {
         Files.write(file, Resources.toByteArray(Resources.getResource("golden/backup-1.bin")));
-        assertEquals(List.of(), recover(Chronicle.MOUNT).warnings());
-        try (ReplicaGroup group = Replicas.embedded(4, GroupOptions.in(folder.resolve("new")), Chronicle.MOUNT);
-                Client client = group.client(ALICE)) {
-            assertEquals(3, append(client, "after the recovery"));
-        }
+
+        String message =
+                assertThrows(IOException.class, () -> recover(Chronicle.MOUNT)).toString();
+
+        assertTrue(message.contains("run this again with release 1"), message);
+        assertTrue(message.contains("govern set release="), message);
+        assertFalse(Files.exists(folder.resolve("new")));
     }
 
     @Test
@@ -258,7 +296,7 @@ class EmbeddedBackupsTest {
                 Client client = group.client(ALICE)) {
             client.execute("first");
             client.execute("second");
-            Backups.take(group, file);
+            takeWithTail(group, file);
             group.crash(0); // A clean stop would leave nothing to replay.
         }
         for (Path from : List.of(file, old)) {
@@ -280,7 +318,7 @@ class EmbeddedBackupsTest {
             try (ReplicaGroup group = Replicas.embedded(1, options, answering("a"));
                     Client client = group.client(ALICE)) {
                 client.execute("line");
-                Backups.take(group, backup);
+                takeWithTail(group, backup);
             }
         }
         StoredGroup.Restored real = new StoredGroup(newer).restore(List.of(answering("a")));
@@ -309,7 +347,7 @@ class EmbeddedBackupsTest {
         try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
                 Client client = group.client(ALICE)) {
             client.execute("after it");
-            Backups.take(group, file);
+            takeWithTail(group, file);
             group.crash(0);
         }
         StoredGroup.Restored real = new StoredGroup(file).restore(release);

@@ -122,18 +122,20 @@ class RedeployTest {
         try (ReplicaGroup group = Replicas.embedded(1, in("group"), release(20, true))) {
             group.client(APPLICATION).call(new ChargeFee(1));
             Backups.take(group, folder.resolve("backup"));
+            group.client(APPLICATION).call(new ChargeFee(1));
             group.crash(0);
         }
-        for (String source : List.of("backup", "group")) {
-            Path from = folder.resolve(source);
-            assertEquals(
-                    List.of(),
-                    Backups.recover(from, 1, in("equal-" + source), release(20, true))
-                            .warnings());
-            assertLinesMatch(
-                    List.of(".*stored other values.*"),
-                    Backups.recover(from, 1, in("changed-" + source), release(10, true))
-                            .warnings());
+        Path from = folder.resolve("group");
+        assertEquals(
+                List.of(),
+                Backups.recover(from, 1, in("equal"), release(20, true)).warnings());
+        assertLinesMatch(
+                List.of(".*stored other values.*"),
+                Backups.recover(from, 1, in("changed"), release(10, true)).warnings());
+
+        Backups.recover(folder.resolve("backup"), 1, in("restored"), release(10, true));
+        try (ReplicaGroup group = Replicas.embedded(1, in("restored"), release(10, true))) {
+            assertEquals(80, group.client(APPLICATION).call(new Balance()), "a backup replays nothing");
         }
     }
 

@@ -11,18 +11,19 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.wire.SegmentProto;
 
 class LogVersionsTest extends LogScene {
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 3})
-    void aSegmentOfAnotherVersionIsRefusedAndNoFileChanges(int version) throws InvalidProtocolBufferException {
+    @ValueSource(ints = {Release.NUMBER + 1, Release.NUMBER + 2})
+    void aSegmentOfALaterReleaseIsRefusedAndNoFileChanges(int release) throws InvalidProtocolBufferException {
         live();
         syncAll();
         String file = SegmentWriter.file(0);
         Frame opening = Frame.at(storage.read(file), 0, Frame.OPENING).orElseThrow();
         ByteString header = SegmentProto.parseFrom(opening.payload()).toBuilder()
-                .setFormat(version)
+                .setFormat(release + 1)
                 .build()
                 .toByteString();
         storage.delete(file);
@@ -34,9 +35,7 @@ class LogVersionsTest extends LogScene {
 
         String message = assertThrows(GroupStartException.class, this::open).toString();
 
-        assertTrue(
-                message.contains(file + " has format version " + version + ", and this replica reads only version 2"),
-                message);
+        assertTrue(message.contains("No file was changed: use release " + release), message);
         assertEquals(before, Maps.toMap(storage.files(), storage::read));
     }
 }

@@ -1,0 +1,56 @@
+package org.kingcobra.cli.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
+
+class SettingLinesTest {
+    private static final int JAVA = Runtime.version().feature();
+    private static final ActiveSetting RELEASE = new ActiveSetting("host", "release", "" + Release.NUMBER);
+    private static final String NEXT = "" + (Release.NUMBER + 1);
+
+    private static ActiveSetting java(int feature) {
+        return new ActiveSetting("host", "javaRelease", "" + feature);
+    }
+
+    private static SettingLines of(ActiveSetting... settings) {
+        return new SettingLines(List.of(settings), Set.of());
+    }
+
+    private static void assertRefused(SettingLines settings, String assignment, String part) {
+        Exception refusal = assertThrows(IllegalArgumentException.class, () -> settings.request(assignment));
+        assertTrue(refusal.toString().contains(part), refusal::toString);
+    }
+
+    @Test
+    void aGroupOfReleaseOneIsHaltedByTheNextJavaReleaseAndOnlyOnce() {
+        assertEquals(
+                new ChangeSetting("javaRelease", "" + (JAVA + 1)).requestTo("host"),
+                of(java(JAVA)).request("release=" + Release.NUMBER));
+        assertRefused(of(java(JAVA + 1)), "release=" + Release.NUMBER, "ordered already");
+        assertRefused(of(java(JAVA)), "release=" + NEXT, "expected release=" + Release.NUMBER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2.0", "", "0", "30"})
+    void aMistypedReleaseIsNotSent(String value) {
+        assertRefused(of(java(JAVA), RELEASE), "release=" + value, "'kingcobra version'");
+    }
+
+    @Test
+    void aServiceSettingOfTheSameNameIsNotTakenForTheRelease() {
+        SettingLines settings = of(java(JAVA), RELEASE, new ActiveSetting("shop", "release", "spring"));
+
+        assertRefused(settings, "release=" + NEXT, "host.release");
+        assertEquals(new ChangeSetting("release", NEXT).requestTo("host"), settings.request("host.release=" + NEXT));
+    }
+}
