@@ -21,7 +21,9 @@ class VersionCommandTest {
         assertEquals(1, run.lines().size());
         assertTrue(run.out().startsWith("{\"schema\":\"kingcobra.version\",\"version\":1,"), run.out());
         assertTrue(run.out().contains("\"engines\":[\"" + String.join("\",\"", Replicas.engines()) + "\"]"), run.out());
-        assertEquals(List.of("schema", "version", "kingcobra", "java", "signatures", "engines"), fields(run.out()));
+        assertEquals(
+                List.of("schema", "version", "kingcobra", "release", "java", "signatures", "engines"),
+                fields(run.out()));
     }
 
     @Test
@@ -29,7 +31,7 @@ class VersionCommandTest {
         CommandRun run = CommandRun.of("version");
         assertEquals(ExitCode.OK, run.status());
         assertEquals(
-                List.of("kingcobra", "java", "signatures", "engines"),
+                List.of("kingcobra", "release", "java", "signatures", "engines"),
                 run.lines().stream().map(line -> line.replaceFirst(" .*", "")).toList());
         assertEquals(run.out(), CommandRun.of("--version").out().replace("\r\n", "\n"));
     }

@@ -315,6 +315,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             Files.deleteIfExists(key); // An interrupted set-up may have left it.
             KeyFiles.write(key, identities.get(replicaId), PASSWORD);
         }
+        files.delete(RELEASE); // It would belong to a group that was deleted.
         write(folder, files, () -> files.append(GENESIS, group.toFile()));
     }
 

@@ -144,7 +144,11 @@ public final class BackupTaker {
                 stalled.reset().start();
             }
             donors.pause(CHECKPOINT_POLL);
-            responses = poll(GRACE);
+            try {
+                responses = poll(GRACE);
+            } catch (Unavailable e) {
+                // The next poll may have a quorum again. Otherwise the last one's checkpoint and decisions serve.
+            }
         }
         return responses;
     }

@@ -284,13 +284,22 @@ class PartiesIT {
                         .oldAuthority());
     }
 
+    /** A backup of the stopped group. It holds batches after its checkpoint, which each party executes itself. */
+    private Path backupWithTail(GroupConfig old) throws IOException {
+        List<Path> data = NAMES.stream()
+                .map(name -> folder.resolve("old-" + name).resolve("replica-" + NAMES.indexOf(name)))
+                .toList();
+        Path backup = folder.resolve("backup");
+        new LostGroup(data, Optional.of(old), List.of(Registry.HONEST, IDS)).convert(List.of(), backup, warning -> {});
+        return backup;
+    }
+
     @Test
     void aRecoveryNeedsThreePartiesThatHaveRebuiltTheSameState() throws IOException, InterruptedException {
         clerkOf("a").call(new Note("bank C"));
-        Path backup = folder.resolve("backup");
-        Backups.take(group.config, key("d"), backup);
         group.close();
         GroupConfig old = group.config;
+        Path backup = backupWithTail(old);
         Consortium parties = newCardsWithStandby();
         Backups.Rebuilt honest = rebuild(backup, old, parties);
         Backups.Rebuilt altered = Backups.rebuild(
