@@ -1,0 +1,153 @@
+package org.kingcobra.cli.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.reflect.Reflection;
+import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.qpid.protonj2.client.Connection;
+import org.apache.qpid.protonj2.client.Delivery;
+import org.apache.qpid.protonj2.client.Message;
+import org.apache.qpid.protonj2.client.Receiver;
+import org.apache.qpid.protonj2.client.Sender;
+import org.apache.qpid.protonj2.client.exceptions.ClientException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+
+/** Callers that misbehave at ActiveMQ. Queues whose name starts with "small" hold only a few messages. */
+@Timeout(300)
+class BrokerBridgeIT {
+    private static final int WAIT_SECONDS = 120;
+    private static final int SMALL_QUEUE_BYTES = 2_048;
+    private static final int UNREAD_REPLIES = 12;
+
+    private final BrokerService broker = new BrokerService();
+    private final org.apache.qpid.protonj2.client.Client amqp = org.apache.qpid.protonj2.client.Client.create();
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private TextGroup group;
+    private Connection caller;
+    private int port;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        PolicyEntry small = new PolicyEntry();
+        small.setQueue("small.>");
+        small.setMemoryLimit(SMALL_QUEUE_BYTES);
+        PolicyEntry requests = new PolicyEntry();
+        requests.setQueue("small");
+        requests.setMemoryLimit(1 << 20);
+        PolicyMap policies = new PolicyMap();
+        policies.setPolicyEntries(List.of(small, requests));
+        broker.setDestinationPolicy(policies);
+        broker.setPersistent(false);
+        broker.setUseJmx(false);
+        broker.setUseShutdownHook(false);
+        broker.setDataDirectoryFile(folder.toFile());
+        broker.addConnector("amqp://127.0.0.1:0");
+        broker.start();
+        port = broker.getTransportConnectors().get(0).getConnectUri().getPort();
+        caller = amqp.connect("127.0.0.1", port);
+        group = new TextGroup();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        amqp.close();
+        group.close();
+        broker.stop();
+    }
+
+    private BrokerBridge bridge(TextClient client, String queue) {
+        return new BrokerBridge(client, BrokerBridge.amqp("amqp://127.0.0.1:" + port, null, null), queue, 1, log::add);
+    }
+
+    private static Object next(Receiver replies) throws ClientException {
+        Delivery reply = replies.receive(WAIT_SECONDS, TimeUnit.SECONDS);
+        assertNotNull(reply, "no reply");
+        return reply.message().body();
+    }
+
+    @Test
+    void aFullReplyQueueStopsNoOtherCallerAndCostsOneTimeout() throws ClientException {
+        Sender requests = caller.openSender("requests");
+        for (int i = 0; i < UNREAD_REPLIES; i++) {
+            requests.send(Message.create("REQUEST:" + i + " balance").replyTo("small.unread"));
+        }
+        requests.send(Message.create("REQUEST:other balance").replyTo("mine"));
+        BrokerBridge bridge = bridge(group.as("bob"), "requests");
+        try (bridge) {
+            assertEquals("REPLY:other OK 0", next(caller.openReceiver("mine")));
+            assertTrue(next(caller.openReceiver("requests.replies")).toString().matches("REPLY:\\d+ OK 0"));
+            assertEquals(1, log.size(), log.toString());
+        }
+    }
+
+    @Test
+    void aFullSharedQueueStopsNoCallerThatHasItsOwn() throws ClientException {
+        Sender requests = caller.openSender("small");
+        for (int i = 0; i < UNREAD_REPLIES; i++) {
+            requests.send(Message.create("REQUEST:" + i + " balance"));
+        }
+        requests.send(Message.create("REQUEST:other balance").replyTo("mine"));
+        BrokerBridge bridge = bridge(group.as("bob"), "small");
+        try (bridge) {
+            assertEquals("REPLY:other OK 0", next(caller.openReceiver("mine")));
+            assertTrue(log.get(log.size() - 1).startsWith("REPLY:11 is dropped, because small.replies is full"));
+        }
+    }
+
+    @Test
+    void textThatIsNotUtf8GetsAnErrorWithoutAReconnect() throws ClientException {
+        Sender requests = caller.openSender("requests");
+        byte[] latin1 = "REQUEST:1 balance M\u00fcller".getBytes(StandardCharsets.ISO_8859_1);
+        requests.send(Message.create(latin1).contentType("text/plain"));
+        requests.send(Message.create("REQUEST:2 balance"));
+        BrokerBridge bridge = bridge(group.as("bob"), "requests");
+        try (bridge) {
+            Receiver replies = caller.openReceiver("requests.replies");
+            assertEquals("ERROR expected text in UTF-8", next(replies));
+            assertEquals("REPLY:2 OK 0", next(replies));
+            assertEquals(List.of(), log);
+        }
+    }
+
+    @Test
+    void theCreationTimeGuardsAgainstAnExpiredIdAlthoughNoRedeliveryIsMarked() throws ClientException {
+        Client real = group.client("authority");
+        List<Long> firstSentMicros = new CopyOnWriteArrayList<>();
+        Client watched = Reflection.newProxy(UntypedClient.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("execute") && arguments[arguments.length - 1] instanceof ByteString payload) {
+                NamedRequest.decode(payload, ExecuteOnce.class)
+                        .ifPresent(attempt -> firstSentMicros.add(attempt.firstSentMicros()));
+            }
+            return method.invoke(real, arguments);
+        });
+        Sender requests = caller.openSender("requests");
+        requests.send(Message.create("REQUEST:1 mint 1 bob").creationTime(65_000));
+        requests.send(Message.create("REQUEST:2 mint 1 bob"));
+        BrokerBridge bridge = bridge(group.over(watched, EnumSet.allOf(Verb.class)), "requests");
+        try (bridge) {
+            Receiver replies = caller.openReceiver("requests.replies");
+            assertEquals("REPLY:1 OK minted=1 to=bob coins=1", next(replies));
+            assertEquals("REPLY:2 OK minted=1 to=bob coins=2", next(replies));
+            assertEquals(List.of(60_000_000L, 0L), firstSentMicros);
+        }
+    }
+}
