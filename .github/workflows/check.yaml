@@ -18,6 +18,8 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # .ci/run builds the released commits
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -32,17 +34,3 @@ jobs:
             target/static-checks.log
             **/surefire-reports/
             **/failsafe-reports/
-
-  compatibility:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - run: .ci/compatibility
