@@ -38,7 +38,7 @@ import org.kingcobra.shop.Inventory;
 
 /** No wire or disk format changes by accident. After a deliberate change, renew the hashes as CONTRIBUTING.md says. */
 class GoldenFormatsTest {
-    private static final Path GOLDEN = Path.of("src", "test", "resources", "formats", "golden.txt");
+    static final Path GOLDEN = Path.of("src", "test", "resources", "formats", "golden.txt");
 
     private final TreeSet<String> lines = new TreeSet<>();
 
@@ -64,14 +64,16 @@ class GoldenFormatsTest {
         addState();
         addFiles();
 
-        if (Boolean.getBoolean("kingcobra.renew")) {
+        if (Boolean.getBoolean("kingcobra.renew") && RenewalRule.allows()) {
             Files.write(GOLDEN, lines);
         }
         Set<String> recorded = new TreeSet<>(Files.readAllLines(GOLDEN));
         assertEquals(
                 Sets.difference(recorded, lines),
                 Sets.difference(lines, recorded),
-                "a format has changed: undo that, or follow CONTRIBUTING.md");
+                RenewalRule.allows()
+                        ? "a format has changed: undo that, or follow CONTRIBUTING.md"
+                        : RenewalRule.ADVICE);
     }
 
     private void add(String name, ByteString bytes) {

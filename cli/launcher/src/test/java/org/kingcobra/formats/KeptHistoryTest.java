@@ -17,10 +17,11 @@ import org.kingcobra.bft.internal.archive.history.CertifiedHistory;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Replicas of two releases run side by side, and an auditor replays old batches with a new one. So each build must execute
+ * Builds with the same {@link Release#NUMBER} run side by side, and replay each other's batches. So each of them must execute
  * a kept history with the same answers, writes, states and steps of work.
  */
 class KeptHistoryTest {
@@ -30,6 +31,7 @@ class KeptHistoryTest {
     void thisBuildReproducesTheKeptHistory(@TempDir Path temporary) throws Exception {
         boolean renews = Boolean.getBoolean("kingcobra.renew.history");
         if (renews) {
+            assertTrue(RenewalRule.allows(), RenewalRule.ADVICE);
             HistorySample.record(temporary, KEPT);
         }
         GroupConfig group = GroupConfig.load(KEPT.resolve(GroupConfig.FILE_NAME));
