@@ -42,9 +42,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.PublishedRelease;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -71,6 +73,7 @@ class WalletsExampleIT {
     private final Queue<Long> answered = new ConcurrentLinkedQueue<>();
     private final Path folder;
     private final Path classes;
+    private Path example = EXAMPLE;
 
     WalletsExampleIT(@TempDir Path folder) {
         this.folder = folder;
@@ -129,7 +132,7 @@ class WalletsExampleIT {
 
     private Process startApplication(Object... arguments) throws IOException {
         String classPath = Joiner.on(File.pathSeparator)
-                .join(classes, EXAMPLE.resolve("src/main/resources"), System.getProperty("java.class.path"));
+                .join(classes, example.resolve("src/main/resources"), System.getProperty("java.class.path"));
         Process application = launch(ChildJvm.quick("-Dserver.port=" + port)
                 .classPath(classPath)
                 .command("com.example.wallets.WalletsApplication", arguments));
@@ -174,9 +177,24 @@ class WalletsExampleIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "acme,bolt,cedar,delta"})
     void theExampleAnswersAsItsPageSays(String parties) throws IOException, InterruptedException {
-        compile(EXAMPLE.resolve("src"));
+        assertAnswersAsItsPageSays(parties);
+        assertTrue(Files.readAllLines(EXAMPLE.resolve("src/main/java/com/example/wallets/StatementsProjection.java"))
+                        .size()
+                <= 20);
+    }
+
+    @ParameterizedTest
+    @MethodSource("org.kingcobra.testing.PublishedRelease#all")
+    void theReleasedExampleStillWorks(PublishedRelease release) throws IOException, InterruptedException {
+        release.assumeNotBroken("spring-boot");
+        example = release.checkout().resolve("docs/examples/spring-boot");
+        assertAnswersAsItsPageSays("");
+    }
+
+    private void assertAnswersAsItsPageSays(String parties) throws IOException, InterruptedException {
+        compile(example.resolve("src"));
         startApplication("--kingcobra.embedded.parties=" + parties);
-        String page = Files.readString(EXAMPLE.resolve("README.md")).replace('"', '\'');
+        String page = Files.readString(example.resolve("README.md")).replace('"', '\'');
 
         String ada = register(ADA, "/users", "ada", ADA_CODE);
         for (String response : List.of(
@@ -195,9 +213,6 @@ class WalletsExampleIT {
         assertContains("{'line':3,'cents':-10,'reference':'fee','balance':740}]", get(ADA, "/statement"));
         assertNoTakeover();
         assertRecovers(ada);
-        assertTrue(Files.readAllLines(EXAMPLE.resolve("src/main/java/com/example/wallets/StatementsProjection.java"))
-                        .size()
-                <= 20);
     }
 
     private void assertNoTakeover() throws IOException, InterruptedException {
