@@ -1,0 +1,93 @@
+package org.kingcobra.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.upgrade.FixtureSet.assertContains;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.DynamicContainer;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.PublishedRelease;
+
+/** This build opens the files of each published release, and serves its clients. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PublishedReleasesIT {
+    private final ReleaseJvm current = ReleaseJvm.ofThisBuild();
+    private final Map<PublishedRelease, ReleaseJvm> published = new HashMap<>();
+
+    PublishedReleasesIT() throws IOException {}
+
+    @AfterAll
+    void killAll() {
+        current.close();
+        published.values().forEach(ReleaseJvm::close);
+    }
+
+    private ReleaseJvm jvmOf(PublishedRelease release) throws IOException {
+        if (!published.containsKey(release)) {
+            published.put(release, ReleaseJvm.of(release));
+        }
+        return published.get(release);
+    }
+
+    @TestFactory
+    Stream<DynamicContainer> everyPartOfTheFixturesOpens(@TempDir Path folder) throws IOException {
+        return PublishedRelease.all().stream()
+                .map(release -> DynamicContainer.dynamicContainer(
+                        release.version(),
+                        new FixtureChecks(
+                                        release.number(),
+                                        FixtureSet.archiveOf(release),
+                                        () -> jvmOf(release),
+                                        current,
+                                        folder)
+                                .all()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("org.kingcobra.testing.PublishedRelease#all")
+    void aHistoryHasTheHashThatItsOwnReleaseComputes(PublishedRelease release, @TempDir Path folder)
+            throws IOException {
+        FixtureSet set = FixtureSet.unpack(release, folder);
+        List<Object> history =
+                List.of("history", set.history("halted"), "--config", set.resolve("halted/acme/group.yaml"));
+        String head = "(?s).*chain head ([0-9a-f]{64}).*";
+
+        assertEquals(
+                jvmOf(release).succeed(history).replaceAll(head, "$1"),
+                current.succeed(history).replaceAll(head, "$1"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("org.kingcobra.testing.PublishedRelease#all")
+    void aNewGroupServesTheReleasedClients(PublishedRelease release, @TempDir Path folder) throws IOException {
+        ReleaseJvm old = jvmOf(release);
+        String config = "--config=" + folder.resolve("group.yaml");
+        current.succeed("init", "--dir", folder, "--hosts", FreeAddresses.hosts(1), "--heap-mb=512");
+        List<ReleaseJvm.Running> replicas = new ArrayList<>(List.of(current.start("replica", config, "--id=0")));
+        try {
+            PartyGroup.awaitReady(old, config, replicas);
+            old.succeed("govern", config, "permit", "alice", "bob");
+            old.succeed("client", config, "--as=authority", "mint", 100, "alice");
+            assertContains("sent=30", old.succeed("client", config, "--as=alice", "send", 30, "bob"));
+            FixtureChecks.assertLibraryIsServed(old, folder, folder, folder.resolve("receipt.cbor"));
+
+            assertEquals(
+                    "42",
+                    current.succeed("client", config, "--as=bob", "balance").strip());
+        } finally {
+            PartyGroup.stop(replicas);
+        }
+    }
+}
