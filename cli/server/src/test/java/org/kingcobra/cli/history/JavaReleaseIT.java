@@ -56,12 +56,13 @@ class JavaReleaseIT {
             group.start(id -> ReplicaOptions.DEFAULT.withHistory(folder.resolve("history")), MOUNT);
             Client authority = group.awaitReady().client(config.identity(GroupConfig.AUTHORITY));
             authority.call(new Echo("before"));
-            Backups.take(config, config.identity(GroupConfig.AUTHORITY), folder.resolve("early"));
+            Backups.Backup early =
+                    Backups.take(config, config.identity(GroupConfig.AUTHORITY), folder.resolve("early"));
+            switched = early.sequence() + config.rules().checkpointInterval(); // The backup ends on a checkpoint.
             run(ExitCode.OK, "govern", "set", "javaRelease=" + OTHER);
             String reason = group.server(0).awaitStop().orElseThrow();
             assertTrue(reason.contains("start it with Java " + OTHER), reason);
         }
-        switched = config.rules().checkpointInterval();
     }
 
     @Test
