@@ -1,6 +1,7 @@
 package org.kingcobra.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.kingcobra.upgrade.FixtureSet.assertContains;
 
@@ -59,6 +60,11 @@ record FixtureChecks(int number, Path archive, Callable<ReleaseJvm> writer, Rele
     private void haltedGroup(FixtureSet set) throws IOException {
         assumeTrue(isSwitch(), "the group has halted for a later release");
         try (PartyGroup group = set.group("halted")) {
+            Path data = group.folder("acme").resolve("replica-0");
+            CommandRun rehearsal =
+                    reader.run("recover", "--rehearse", "--from", data, group.config("acme"), set.service());
+            assertEquals(ExitCode.OK, rehearsal.status(), rehearsal::toString);
+            assertFalse(rehearsal.toString().contains("Clients may have been told"), rehearsal::toString);
             group.start(reader);
             set.assertAnswers(reader, group);
             set.assertContinues(reader, group);
@@ -85,6 +91,9 @@ record FixtureChecks(int number, Path archive, Callable<ReleaseJvm> writer, Rele
                     set.assertRefused(() -> reader.run(group.replicaCommand(party)));
                 }
                 group.start(writer.call());
+                CommandRun backup = reader.run("backup", group.config("acme"), "--out", set.resolve("before.backup"));
+                assertEquals(ExitCode.OK, backup.status(), backup::toString);
+                assertEquals(number == 1, backup.err().contains("does not end on a checkpoint"), backup::toString);
                 group.halt(reader, reader.number);
             }
             group.start(reader);

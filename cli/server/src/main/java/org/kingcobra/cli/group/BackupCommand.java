@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.admin.Backups;
+import org.kingcobra.bft.internal.runtime.remote.BackupProvider;
 import org.kingcobra.bft.internal.runtime.remote.LostGroup;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
@@ -86,7 +87,8 @@ public final class BackupCommand extends Subcommand {
         }
         try {
             Backups.Backup backup = from.isEmpty()
-                    ? Backups.take(config, GroupFileOptions.checked(() -> config.identity(key)), file, pace)
+                    ? BackupProvider.take(
+                            config, GroupFileOptions.checked(() -> config.identity(key)), file, pace, this::warn)
                     : new LostGroup(
                                     List.of(from.get()),
                                     Optional.of(config),

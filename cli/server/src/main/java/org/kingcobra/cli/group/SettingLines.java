@@ -36,6 +36,14 @@ record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> init
                 && ofCore(ChangeSetting.JAVA_RELEASE).isPresent();
     }
 
+    /** Whether the assignment names the release that the group has or has ordered. */
+    boolean keepsRelease(String assignment) {
+        return isSwitch(assignment)
+                && ofCore(ChangeSetting.RELEASE)
+                        .filter(release -> assignment.endsWith("=" + release))
+                        .isPresent();
+    }
+
     private Optional<String> ofCore(String name) {
         return settings.stream()
                 .filter(each -> each.service().equals(CORE) && each.name().equals(name))

@@ -1,6 +1,7 @@
 package org.kingcobra.cli.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -44,6 +45,13 @@ class SettingLinesTest {
     @ValueSource(strings = {"0.2.0", "", "0", "30"})
     void aMistypedReleaseIsNotSent(String value) {
         assertRefused(of(java(JAVA), RELEASE), "release=" + value, "'kingcobra version'");
+    }
+
+    @Test
+    void aRepeatedSwitchChangesNothing() {
+        assertTrue(of(java(JAVA), RELEASE).keepsRelease("release=" + Release.NUMBER));
+        assertFalse(of(java(JAVA), RELEASE).keepsRelease("release=" + NEXT));
+        assertFalse(of(java(JAVA)).keepsRelease("release=" + Release.NUMBER));
     }
 
     @Test

@@ -111,7 +111,7 @@ final class DecisionReplay {
         } else if (!platform.isAtChange()) {
             throw new MalformedStateException(platform.reason()
                     + (platform.needsOtherKingCobra()
-                            ? ". Nothing was written. Start the recovered group with that release, and then move it to this"
+                            ? ". Nothing was written. Start the group, or recover it, with that release. Then move it to this"
                                     + " one: with 'kingcobra govern set release=" + Release.NUMBER
                                     + "', or by a clean stop if it is embedded. See " + Release.PAGE
                             : ""));

@@ -275,7 +275,8 @@ public final class StoredGroup {
         for (StoredHistory each : sources) {
             if (each.voted() > state.executor().sequence()
                     && state.executor().sequence() < lastBatch
-                    && !replay.hasStoppedAtChange()) {
+                    && !replay.hasStoppedAtChange()
+                    && !isHalted(state.executor())) {
                 state.warnings()
                         .add(each.source() + " knows of batches up to " + each.voted()
                                 + ", but no certified decisions lead there. Clients may have been told that those"
@@ -287,6 +288,12 @@ public final class StoredGroup {
         }
         problems.forEach(problem -> state.warnings().add("Ignored a source or its state: " + problem + "."));
         return state;
+    }
+
+    /** A replica that stops for a switch has voted for the next few batches, but it has not answered them. */
+    private boolean isHalted(BatchExecutor executor) {
+        return (executor.awaitsMigration() || executor.nextPlatform().release() != Release.NUMBER)
+                && sourcesThatAnswered(executor.sequence() + 1).isEmpty();
     }
 
     /** The sources whose unsigned notes say that a replica has answered this batch or a later one. */

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
@@ -55,13 +56,21 @@ public final class BackupProvider implements Backups.Provider {
     @Override
     public Backups.Backup take(GroupConfig config, Identity key, Path file, Backups.Pace pace)
             throws IOException, InterruptedException {
+        return take(config, key, file, pace, BackupProvider::log);
+    }
+
+    /** As {@link Backups#take(GroupConfig, Identity, Path, Backups.Pace)}, for a tool that has no log. */
+    public static Backups.Backup take(
+            GroupConfig config, Identity key, Path file, Backups.Pace pace, Consumer<String> warnings)
+            throws IOException, InterruptedException {
         NetworkLauncher.requireNetty();
         try (ClientEndpoint endpoint = ClientEndpoint.monitor(config, key)) {
             return take(
                     new BackupTaker(
                             GroupRecord.of(config), config.historyId(), endpoint::askForBackup, pace.bytesPerSecond()),
                     file,
-                    pace);
+                    pace,
+                    warnings);
         }
     }
 
@@ -79,20 +88,26 @@ public final class BackupProvider implements Backups.Provider {
                                 .answerBackup(RunningReplica.AUTHORITY, Inbox.CLIENTS, Inbox.UNNAMED, request.build())
                         : CompletableFuture.completedFuture(BackupResponse.getDefaultInstance());
         GroupRecord record = embedded.replicas().get(0).record(group.configurations());
-        return take(new BackupTaker(record, Optional.empty(), donors, pace.bytesPerSecond()), file, pace);
+        return take(
+                new BackupTaker(record, Optional.empty(), donors, pace.bytesPerSecond()),
+                file,
+                pace,
+                BackupProvider::log);
     }
 
-    private static Backups.Backup take(BackupTaker taker, Path file, Backups.Pace pace)
+    private static Backups.Backup take(BackupTaker taker, Path file, Backups.Pace pace, Consumer<String> warnings)
             throws IOException, InterruptedException {
         Backups.Backup backup = taker.take(file, pace.timeout());
         if (taker.hasTail()) {
-            LoggerFactory.getLogger(Backups.class)
-                    .warn(
-                            "the backup is complete, but does not end on a checkpoint, because the group is of release 1 or"
-                                    + " does not order. Only the group's present release recovers it. See {}",
-                            Release.PAGE);
+            warnings.accept(
+                    "the backup is complete, but does not end on a checkpoint, because the group is of release 1"
+                            + " or does not order. Only the group's present release recovers it. See " + Release.PAGE);
         }
         return backup;
+    }
+
+    private static void log(String warning) {
+        LoggerFactory.getLogger(Backups.class).warn(warning);
     }
 
     @Override
@@ -118,7 +133,7 @@ public final class BackupProvider implements Backups.Provider {
         seed(lost, lost.successor(genesis, rules, nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);
         Backups.Recovery report = lost.report(genesis, rules);
-        report.warnings().forEach(LoggerFactory.getLogger(Backups.class)::warn);
+        report.warnings().forEach(BackupProvider::log);
         return report;
     }
 
