@@ -125,6 +125,10 @@ public final class CoreCommandGenerator {
 
     private SettingChangeProto.Builder settingChange(BatchExecutor group) {
         SettingChangeProto.Builder change = SettingChangeProto.newBuilder();
+        if (onceIn(4)) {
+            long release = group.ownPlatform().release() + random.pick(List.of(-1, 0, 1, 1, 1, 8, 9));
+            return change.setName(ChangeSetting.RELEASE).setValue(String.valueOf(release));
+        }
         return onceIn(3)
                 ? change.setName(ChangeSetting.JAVA_RELEASE).setValue(random.pick(List.of("16", "17", "25", "999999")))
                 : change.setName(onceIn(8) ? "nonsense" : ChangeSetting.STORED_MEBIBYTES_MAX)

@@ -158,6 +158,7 @@ final class Reexecution implements Check, Order {
         }
 
         void replay() {
+            services.core().beginBatch(event.sequence());
             services.clock().beginBatch(event.sequence());
             services.model().opened(event.execution().breakers());
             replayAll();

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.check;
 
+import org.kingcobra.sim.internal.model.ModelReleases;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.math.RoundingMode;
@@ -167,6 +168,11 @@ public record RunContext(
         /** The present contents of the replica's log; empty unless its votes are durable. */
         default Optional<RecoveryResult> log(int replicaId) {
             return Optional.empty();
+        }
+
+        /** The releases of KingCobra in this run. */
+        default ModelReleases releases() {
+            return ModelReleases.PLAIN;
         }
 
         SimDisk disk(int replicaId);

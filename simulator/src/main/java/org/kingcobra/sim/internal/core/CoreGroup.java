@@ -2,6 +2,8 @@ package org.kingcobra.sim.internal.core;
 
 import static java.util.Objects.requireNonNull;
 
+import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.execution.governance.ReleaseState;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -130,9 +132,15 @@ final class CoreGroup {
 
     /** An executor that has only the state of another, as after a restart or a state transfer. */
     BatchExecutor restored(Genesis of, StateImage state) throws MalformedStateException {
-        BatchExecutor executor = newExecutor(of);
+        int release = (int) Math.max(Release.NUMBER, ReleaseState.of(state).last());
+        BatchExecutor executor = newExecutor(of).asRelease(release);
         executor.restore(state.copy());
         return executor;
+    }
+
+    /** Lets an executor act as the release of its next batch, as if an operator had installed that. */
+    static BatchExecutor upgraded(BatchExecutor executor) {
+        return executor.asRelease((int) executor.nextPlatform().release());
     }
 
     /** The answer to a service's command. It repeats the payload, so that results take memory. */

@@ -4,6 +4,7 @@ import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
 
+import org.kingcobra.sim.internal.model.ModelReleases;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -93,7 +94,7 @@ final class CoreRun {
         this.group = new CoreGroup(scenario.seed(), scenario.replicas());
         this.executor = group.newExecutor(group.genesis);
         this.restarted = group.newExecutor(group.genesis);
-        this.model = new CoreModel(() -> group.keys, group.rules, group.genesis.listsClients());
+        this.model = new CoreModel(() -> group.keys, group.rules, group.genesis.listsClients(), ModelReleases.PLAIN);
         this.checks = new ExecutionChecks(
                 group.keys.configuration(),
                 group.rules,
@@ -157,7 +158,7 @@ final class CoreRun {
                 Lists.transform(envelopes, Envelope::bytes),
                 Lists.transform(envelopes, Envelope::digest));
         Configuration deciding = executor.configuration();
-        BatchOutcome execution = executor.apply(batch, (id, operation, reply) -> {
+        BatchOutcome execution = CoreGroup.upgraded(executor).apply(batch, (id, operation, reply) -> {
             lines.add(new Line(batch.sequence(), id, operation, reply));
             spent.executed(id, reply);
             if (operation.service() == CoreCommands.TAG && ReplyProseCheck.isIn(reply)) {
@@ -207,7 +208,7 @@ final class CoreRun {
 
     private void followAfterRestarts(DecidedBatch batch, BatchOutcome expected) throws MalformedStateException {
         boolean restarts = random.below(RESTART_EVERY) == 0;
-        if (!restarted.apply(batch).chainHead().equals(expected.chainHead())
+        if (!CoreGroup.upgraded(restarted).apply(batch).chainHead().equals(expected.chainHead())
                 || (restarts && !restarted.stateRoots().equals(executor.stateRoots()))) {
             violate(AGREEMENT, "an executor that was restored from its own state has other answers or another state");
         } else if (restarts) {

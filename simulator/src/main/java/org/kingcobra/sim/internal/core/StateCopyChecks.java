@@ -61,7 +61,7 @@ final class StateCopyChecks {
         long number = executor.firstFreeOperation(replica.id());
         RequestedOperation start = new RequestedOperation(CoreCommands.TAG, CoreCommands.started(random.nextLong()));
         ByteString envelope = new EnvelopeSigner(group.genesis.groupId(), replica).sign(number, number, List.of(start));
-        branch.apply(new DecidedBatch(branch.sequence() + 1, List.of(envelope)));
+        CoreGroup.upgraded(branch).apply(new DecidedBatch(branch.sequence() + 1, List.of(envelope)));
         old = Optional.of(group.restored(group.genesis, state));
         forked = Optional.of(branch).filter(unused -> number <= Limits.operationMax(branch.sequence()));
     }

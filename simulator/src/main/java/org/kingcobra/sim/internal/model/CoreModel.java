@@ -3,6 +3,8 @@ package org.kingcobra.sim.internal.model;
 import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
@@ -46,6 +48,9 @@ import org.kingcobra.sim.check.InvariantId;
 public final class CoreModel {
     /** The invariant that a difference from this model violates. */
     public static final InvariantId INVARIANT = CORE_RULES;
+
+    /** The name under which the group offers its own settings. */
+    public static final String CORE = "host";
 
     /**
      * A core command in its place in the order.
@@ -92,6 +97,7 @@ public final class CoreModel {
     private final ModelConvictions convictions;
     private final ModelVersions versions;
     private final ModelSettings settings;
+    private final ModelReleases releases;
     private final Set<CoreRefusal> fired = EnumSet.noneOf(CoreRefusal.class);
     /** The kinds of commands that each key has had its turn for in this batch. */
     private final Map<ClientId, Set<CoreCommandProto.CommandCase>> turns = new TreeMap<>();
@@ -104,7 +110,8 @@ public final class CoreModel {
      * @param keys verifies signatures, and names the genesis and the history
      * @param listsClients whether a single owner's genesis lists the clients
      */
-    public CoreModel(Supplier<Membership> keys, ExecutionLimits rules, boolean listsClients) {
+    public CoreModel(Supplier<Membership> keys, ExecutionLimits rules, boolean listsClients, ModelReleases releases) {
+        this.releases = releases;
         this.members = new ModelMembers(keys.get(), rules);
         this.authority = new ModelAuthority(members, listsClients);
         this.evidence = new ModelEvidence(keys, members, rules);
@@ -113,6 +120,7 @@ public final class CoreModel {
         this.settings = new ModelSettings(
                 members,
                 rules,
+                releases.first(),
                 key -> authority.isSuspended(key)
                         || convictions.convictedMembers().contains(key));
     }
@@ -300,7 +308,8 @@ public final class CoreModel {
             case AUTHORITY -> {
                 AuthorityCommandProto approval = command.getAuthority();
                 boolean isOfService = approval.hasRequest()
-                        && ModelPermits.requestIn(approval.getRequest()).isEmpty();
+                        && ModelPermits.requestIn(approval.getRequest()).isEmpty()
+                        && releaseOrderIn(approval).isEmpty();
                 yield isOfService ? null : govern(step, approval);
             }
             case ACCUSE ->
@@ -350,8 +359,23 @@ public final class CoreModel {
                 .orElse(new Prediction(CoreStatus.APPROVAL_RECORDED, Optional.empty(), Optional.empty()));
     }
 
+    private Optional<ChangeSetting> releaseOrderIn(AuthorityCommandProto command) {
+        return NamedRequest.decode(command.getRequest())
+                .filter(named -> named.name().equals(CORE + ChangeSetting.COMMAND))
+                .flatMap(named -> RecordCodec.of(ChangeSetting.class).tryDecode(named.body()))
+                .filter(change -> settings.isRelease(change.name()));
+    }
+
     private Supplier<ByteString> check(Step step, AuthorityCommandProto command) {
-        if (command.hasRequest()) {
+        Optional<ChangeSetting> order = releaseOrderIn(command);
+        if (order.isPresent()) {
+            Runnable effect = settings.orderRelease(order.get().name(), order.get().value());
+            return () -> {
+                effect.run();
+                return RecordCodec.of(ActiveSetting.class)
+                        .encode(new ActiveSetting(CORE, order.get().name(), order.get().value()));
+            };
+        } else if (command.hasRequest()) {
             Request<?> request = ModelPermits.requestIn(command.getRequest()).orElseThrow();
             return () -> permits().apply(ClientId.AUTHORITY, request, step.sequence());
         }
@@ -391,6 +415,15 @@ public final class CoreModel {
                 second.run();
             }
         };
+    }
+
+    /** Begins a batch, and returns the release of KingCobra on which it must run. */
+    public long beginBatch(long sequence) {
+        if (settings.beginBatch(sequence)) {
+            hasChanged = true;
+            versions.enterRelease(releases.standardServices().apply(settings.release()), sequence);
+        }
+        return settings.release();
     }
 
     /** Ends a batch. */

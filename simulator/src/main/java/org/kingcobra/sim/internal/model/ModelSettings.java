@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.model;
 
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
+import org.kingcobra.bft.internal.util.Release;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,20 +14,48 @@ import org.kingcobra.bft.internal.util.wire.SettingChangeProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 
-/** The model of the storage limit and the Java release: what each replica has announced, and the changes that the voters ask for. */
+/** The model of the storage limit and the releases of Java and KingCobra: what each replica has announced, and the changes that the voters ask for. */
 final class ModelSettings {
+    private static final int RELEASE_STEP_MAX = 8;
+
     private final ModelMembers members;
+    private final int checkpointInterval;
     private final Predicate<ClientId> isDistrusted;
     private final Map<ClientId, Long> storableMebibytes = new TreeMap<>();
     private final Map<ClientId, SettingChangeProto> votes = new TreeMap<>();
     private final Map<ClientId, Long> javaReleases = new TreeMap<>();
     private long bytesMax;
     private long javaRelease;
+    private long firstJavaRelease;
+    private long release;
+    private long orderedRelease;
 
-    ModelSettings(ModelMembers members, ExecutionLimits rules, Predicate<ClientId> isDistrusted) {
+    ModelSettings(ModelMembers members, ExecutionLimits rules, int firstRelease, Predicate<ClientId> isDistrusted) {
         this.members = members;
         this.isDistrusted = isDistrusted;
         bytesMax = rules.storedBytesMax();
+        checkpointInterval = rules.checkpointInterval();
+        release = firstRelease;
+        orderedRelease = firstRelease;
+    }
+
+    /** The release of KingCobra on which the present batch runs. */
+    long release() {
+        return release;
+    }
+
+    /** Returns whether another release begins with this batch. Release 1 takes the next Java release as its order. */
+    boolean beginBatch(long sequence) {
+        if ((sequence - 1) % checkpointInterval != 0) {
+            return false;
+        }
+        if (release == Release.FIRST && javaRelease == firstJavaRelease + 1) {
+            javaRelease--;
+            orderedRelease = Release.NUMBER;
+        }
+        boolean switches = orderedRelease != release;
+        release = orderedRelease;
+        return switches;
     }
 
     void announce(ClientId replica, AnnouncementProto announcement) {
@@ -42,6 +71,7 @@ final class ModelSettings {
                 .toList();
         if (javaRelease == 0 && ofVoters.size() >= newest.size().quorum()) {
             javaRelease = ofVoters.get(ofVoters.size() / 2);
+            firstJavaRelease = javaRelease;
         }
     }
 
@@ -66,14 +96,29 @@ final class ModelSettings {
             return false;
         }
         require(bytesMax < Long.MAX_VALUE, CoreRefusal.SETTING_UNKNOWN);
-        if (change.getName().equals("javaRelease") && javaRelease != 0) {
-            require(change.getValue().matches("1[7-9]|2[0-5]"), CoreRefusal.JAVA_RELEASE_UNKNOWN);
-            javaRelease = Long.parseLong(change.getValue());
+        if (isRelease(change.getName())) {
+            orderRelease(change.getName(), change.getValue()).run();
         } else {
             raiseStorageLimit(change);
         }
         votes.clear();
         return true;
+    }
+
+    /** Whether the group has such a setting, and it holds a release. */
+    boolean isRelease(String name) {
+        return bytesMax < Long.MAX_VALUE && javaRelease != 0 && (name.equals("javaRelease") || name.equals("release"));
+    }
+
+    /** Checks the new value of a release, and returns its effect. */
+    Runnable orderRelease(String name, String value) {
+        long number = value.matches("[0-9]{1,9}") ? Long.parseLong(value) : -1;
+        if (name.equals("javaRelease")) {
+            require(number >= 17 && number <= 25, CoreRefusal.JAVA_RELEASE_UNKNOWN);
+            return () -> javaRelease = number;
+        }
+        require(number >= release && number <= release + RELEASE_STEP_MAX, CoreRefusal.RELEASE_OUT_OF_REACH);
+        return () -> orderedRelease = number;
     }
 
     private void raiseStorageLimit(SettingChangeProto change) {
@@ -104,5 +149,6 @@ final class ModelSettings {
     void compare(BatchExecutor executor, FirstDifference found) {
         found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
         found.expect("the Java release", javaRelease, executor.orderedPlatform().java());
+        found.expect("the ordered release", orderedRelease, executor.orderedPlatform().release());
     }
 }

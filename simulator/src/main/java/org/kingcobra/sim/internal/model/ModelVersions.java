@@ -173,6 +173,17 @@ final class ModelVersions {
         since.put(version.tag, sequence + 1);
     }
 
+    /** The standard services switch with the release, from its first batch on, whatever the replicas have announced. */
+    void enterRelease(List<ServiceProto> standard, long sequence) {
+        for (ServiceProto service : standard) {
+            if (active.containsKey(service.getTag())) {
+                active.put(service.getTag(), successor(service, service.getNewestVersion()));
+                since.put(service.getTag(), sequence);
+            }
+        }
+        running.putAll(active);
+    }
+
     void endBatch(long sequence) {
         if (hasNews || members.configurationBeginsAt(sequence + 1)) {
             hasNews = false;

@@ -67,9 +67,12 @@ final class BackupChecks {
     /** The replicas as donors. The hostile one seems the fastest, so a backup asks it often. */
     private final class SimDonors extends Ticker implements BackupTaker.Donors {
         private final Set<Integer> unreachable;
+        private final boolean asksForCheckpoint;
         private Duration waited = Duration.ZERO;
 
-        SimDonors(Set<Integer> unreachable) {
+        /** @param asksForCheckpoint the tool of release 1 does not, so its backups have a tail */
+        SimDonors(Set<Integer> unreachable, boolean asksForCheckpoint) {
+            this.asksForCheckpoint = asksForCheckpoint;
             this.unreachable = unreachable;
         }
 
@@ -80,6 +83,9 @@ final class BackupChecks {
                 return CompletableFuture.failedFuture(new IOException("no link"));
             }
             ScriptedReplica donor = group.machine(replica).orElseThrow();
+            if (!asksForCheckpoint) {
+                request.clearCheckpointAt();
+            }
             BackupResponse.Builder response = donor.answerBackup(request.build());
             if (group.forger.runs(donor)) {
                 return group.forger.backupResponse(request.build(), response);
@@ -117,8 +123,12 @@ final class BackupChecks {
             group.awaitRest();
         }
         long answered = group.oracle.reference().sequence();
-        Backups.Backup backup = take(file);
+        boolean asksForCheckpoint = random.below(2) == 0;
+        Backups.Backup backup = take(file, asksForCheckpoint);
         group.awaitRest();
+        if (asksForCheckpoint && isQuiet) {
+            requireNoTail(file, backup);
+        }
         InvariantViolationException.unless(
                 backup.sequence() >= answered && backup.bytes() == Files.size(file),
                 TRUE_RECORDS,
@@ -145,11 +155,18 @@ final class BackupChecks {
         return file;
     }
 
-    private Backups.Backup take(Path file) throws IOException, InterruptedException {
+    /** Only then can a later release open the file. Under faults, the group may fail to take a checkpoint in time. */
+    private void requireNoTail(Path file, Backups.Backup backup) throws IOException, MalformedStateException {
+        long checkpoint = new StoredGroup(file).restoreCheckpoint(mounts).executor().sequence();
+        InvariantViolationException.unless(
+                checkpoint == backup.sequence(), TRUE_RECORDS, "%s has a tail after checkpoint %s", backup, checkpoint);
+    }
+
+    private Backups.Backup take(Path file, boolean asksForCheckpoint) throws IOException, InterruptedException {
         return new BackupTaker(
                         GroupRecord.of(group.initialConfig()),
                         Optional.of(group.historyId()).filter(unused -> random.below(2) == 0),
-                        new SimDonors(Set.of()),
+                        new SimDonors(Set.of(), asksForCheckpoint),
                         Long.MAX_VALUE)
                 .take(file, Duration.ofMinutes(20));
     }
@@ -157,7 +174,7 @@ final class BackupChecks {
     /** A backup of the newest checkpoint, from which a hostile party has removed all batches. */
     Path takeCutBackup() throws IOException, InterruptedException {
         Path file = group.newPath();
-        take(file);
+        take(file, /* asksForCheckpoint= */ false);
         return Files.write(
                 file,
                 Forger.cutBackup(ByteString.copyFrom(Files.readAllBytes(file))).toByteArray());
@@ -169,7 +186,7 @@ final class BackupChecks {
             return;
         }
         List<Path> both = new ArrayList<>(List.of(group.newPath()));
-        long last = take(both.get(0)).sequence();
+        long last = take(both.get(0), /* asksForCheckpoint= */ false).sequence();
         Optional<ByteString> forged =
                 group.forger.backupByRetiredKeys(ByteString.copyFrom(Files.readAllBytes(both.get(0))));
         if (forged.isPresent()) {
@@ -194,7 +211,7 @@ final class BackupChecks {
             new BackupTaker(
                             GroupRecord.of(group.config()),
                             Optional.of(group.historyId()),
-                            new SimDonors(unreachable),
+                            new SimDonors(unreachable, /* asksForCheckpoint= */ false),
                             Long.MAX_VALUE)
                     .take(file, Duration.ZERO);
         } catch (IOException e) {

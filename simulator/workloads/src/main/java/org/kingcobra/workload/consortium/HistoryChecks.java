@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
+import org.kingcobra.bft.internal.util.Release;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
@@ -268,7 +269,7 @@ final class HistoryChecks {
     private void auditBesideAnotherHistory(Path folder) throws IOException {
         Path other = copyOf(folder);
         Path files = requireNonNull(filesIn(other).get(0).getParent());
-        Digest otherId = Digest.of(group.historyId().bytes());
+        Digest otherId = new Digest(Release.stamp(Digest.of(group.historyId().bytes()).bytes(), Release.NUMBER));
         Files.move(
                 files,
                 files.resolveSibling(String.valueOf(files.getFileName())
