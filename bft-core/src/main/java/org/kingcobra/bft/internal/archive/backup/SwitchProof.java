@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.archive.backup;
 
+import org.kingcobra.bft.internal.message.Membership;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,14 +27,13 @@ import org.kingcobra.bft.model.MalformedStateException;
  * a faulty one cannot make the replica open its folder too early.
  */
 public final class SwitchProof {
-    private final GroupRecord group;
-    private final Digest historyId;
+    private final Membership known;
     private final BackupTaker.Donors donors;
     private final Platform own;
 
-    public SwitchProof(GroupRecord group, Digest historyId, BackupTaker.Donors donors, Platform own) {
-        this.group = group;
-        this.historyId = historyId;
+    /** @param known the replica's history, with the configurations that it knows */
+    public SwitchProof(Membership known, BackupTaker.Donors donors, Platform own) {
+        this.known = known;
         this.donors = donors;
         this.own = own;
     }
@@ -41,7 +41,7 @@ public final class SwitchProof {
     /** Asks each of these replicas once. */
     public boolean isShownByAnyOf(List<Integer> peers) throws InterruptedException {
         var request = DonorPool.questions(Stream.of(new AskCheckpoint()))
-                .setConfiguration(group.chain().newest().number());
+                .setConfiguration(known.chain().newest().number());
         List<CompletableFuture<BackupResponse>> responses =
                 peers.stream().map(peer -> donors.ask(peer, request)).toList();
         for (int i = 0; i < peers.size(); i++) {
@@ -54,12 +54,12 @@ public final class SwitchProof {
     }
 
     private Optional<Certificate> checkpointIn(BackupResponse response) {
-        var chain = group.knowing(List.of(response.getLinks())).chain();
+        Membership signers = known.knowing(known.chain().extendedBy(response.getLinks(), known.signatures()));
         return DonorPool.answers(response, NewestCheckpoint.class)
                 .flatMap(answer -> answer.certificate().stream())
                 .filter(signed -> StoredHistory.configurationOf(signed)
-                        >= group.chain().newest().number())
-                .filter(signed -> StoredHistory.isCertified(signed, SignedKind.CHECKPOINT, chain, historyId))
+                        >= known.chain().newest().number())
+                .filter(signed -> signed.isValid(signers.numbered(signed.slot().membership()), SignedKind.CHECKPOINT))
                 .findFirst();
     }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.crypto.Ed25519;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,12 +48,12 @@ final class FolderRelease {
                         .flatMap(owner -> LogOwner.decode(owner).stream())
                         .toList();
         try (ClientEndpoint links = ClientEndpoint.linkedMonitor(config, member.identity(), LINK_TIMEOUT)) {
-            GroupRecord group = GroupRecord.of(config.withChain(links.configurations()));
+            Membership group = Membership.first(config.withChain(links.configurations()).chain(), Ed25519.fastest());
             List<Integer> peers = group.chain().newest().members().keySet().stream()
                     .filter(peer -> peer != member.replicaId())
                     .toList();
             for (LogOwner owner : owners) {
-                if (new SwitchProof(group, owner.historyId(), links::askForBackup, Platform.own())
+                if (new SwitchProof(group.inHistory(owner.historyId()), links::askForBackup, Platform.own())
                         .isShownByAnyOf(peers)) {
                     return true;
                 }
