@@ -148,12 +148,12 @@ public final class Simulation {
                 * swarm.replicas()
                 / (workload.needsTime() ? 1 : swarm.settings().window());
         return new Deployment(
-                durability,
+                workload.switchesRelease() ? Durability.DURABLE : durability, // A switch restarts all replicas.
                 periodMicros == 0 ? 0 : Math.max(periodMicros, leastMicros),
                 random.below(ONE_IN_SIGNS_FOR_REAL) == 0,
                 0,
                 0,
-                random.below(ONE_IN_HAS_EMPTY_FOLDERS) == 0 && !workload.isUpgraded(),
+                random.below(ONE_IN_HAS_EMPTY_FOLDERS) == 0 && !workload.isUpgraded() && !workload.switchesRelease(),
                 geography);
     }
 

@@ -56,7 +56,8 @@ public enum InvariantId {
             "correct replicas open the same circuit breakers in each batch, and none runs an endless handler without a limit"),
     NO_GAIN_BY_DELAY("an honest participant that acts within its running time gets what the rules promise"),
     LEADER_SHARE("with timely links, faulty replicas lead for at most their share of the time, plus a margin"),
-    RUNNING_TIME("running time exceeds the time with a working quorum by at most 90 s for each outage");
+    RUNNING_TIME("running time exceeds the time with a working quorum by at most 90 s for each outage"),
+    RELEASE_SWITCH("a batch runs only on the group's release of KingCobra, and a refused start changes no file");
 
     private final String statement;
 

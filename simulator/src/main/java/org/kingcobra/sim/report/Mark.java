@@ -145,5 +145,17 @@ public enum Mark {
     /** A replica's disk was slow to sync. */
     DISK_SLOW,
     /** A replica's disk was full. */
-    DISK_FULL
+    DISK_FULL,
+    /** The group switched to the next release of KingCobra, on the authority's change of the setting {@code release}. */
+    RELEASE_SWITCHED,
+    /** The group switched from release 1 of KingCobra, which halts for the next Java release. */
+    RELEASE_SWITCHED_FROM_FIRST,
+    /** A replica refused to start the next release of KingCobra, because neither its folder nor a peer showed the switch. */
+    EARLY_RELEASE_REFUSED,
+    /** A replica refused to start the previous release of KingCobra, because the next one had written to its folder. */
+    OLD_RELEASE_REFUSED,
+    /** A replica that had missed a switch of the release kept its folder, because a peer proved the switch. */
+    SWITCH_PROVEN,
+    /** A replica crashed after it had migrated its state to the next release, and before a checkpoint held that state. */
+    CRASHED_IN_MIGRATION
 }

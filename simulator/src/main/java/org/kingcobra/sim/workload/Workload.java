@@ -54,6 +54,11 @@ public interface Workload {
         return false;
     }
 
+    /** Whether the group switches to the next release of KingCobra during the run. See {@link Session#mountsIn}. */
+    default boolean switchesRelease() {
+        return false;
+    }
+
     /** The key of a client, if that is the same in every run of this {@linkplain #sizeFor size}. */
     default Optional<Identity> identity(int client, Size size) {
         return Optional.empty();

@@ -4,7 +4,7 @@ import static org.kingcobra.planted.PlantedBug.bug;
 
 import java.util.List;
 
-/** Bugs around consensus: in reconfiguration, log cuts, calls, reads, admission and boots. */
+/** Bugs around consensus: in reconfiguration, log cuts, calls, reads, admission, boots and switches of the release. */
 final class OperationBugs {
     private static final String INTERNAL = "org.kingcobra.bft.internal.";
 
@@ -47,6 +47,24 @@ final class OperationBugs {
                                         "int quorum() { return membership.size()",
                                         "boolean isRestored; int quorum() { return (isRestored ? membership.numbered(0) : membership).size()"))
                         .inReconfiguration());
+    }
+
+    static List<PlantedBug> releases() {
+        return List.of(
+                bug(
+                        "tail-runs-on-the-new-release",
+                        "a replica that has missed a switch replays the batches of the old release on the new one",
+                        new Edit(
+                                INTERNAL + "node.replica.ReleaseCheck",
+                                "return executor.ownPlatform().runs(active);",
+                                "return executor.ownPlatform().runs(active) || needsLaterState(executor);")),
+                bug(
+                        "migration-runs-twice",
+                        "the next release also repeats the migration of the release that has written a value",
+                        new Edit(
+                                "org.kingcobra.bft.service.ServiceMap",
+                                ".subMap(stored.version(), false,",
+                                ".subMap(stored.version(), true,")));
     }
 
     static List<PlantedBug> logCuts() {

@@ -24,6 +24,7 @@ public final class PlantedBugs {
             .addAll(OperationBugs.admission())
             .addAll(OperationBugs.limits())
             .addAll(OperationBugs.boots())
+            .addAll(OperationBugs.releases())
             .addAll(ServiceBugs.host())
             .addAll(ServiceBugs.instancesAndTime())
             .addAll(ServiceBugs.convictions())

@@ -50,6 +50,7 @@ class RandomSchedulesTest {
             Mark.ADDRESS_CORRECTED);
     private static final Set<Mark> BY_UPGRADE = EnumSet.of(
             Mark.VERSION_SWITCHED, Mark.VERSION_ORDERED, Mark.RELEASE_ROLLED_BACK, Mark.STOPPED_WITHOUT_VERSION);
+    private static final Set<Mark> BY_RELEASE = EnumSet.range(Mark.RELEASE_SWITCHED, Mark.CRASHED_IN_MIGRATION);
     private static final int RARE_WITHIN = 5_000;
 
     /**
@@ -152,6 +153,7 @@ class RandomSchedulesTest {
         Marks upgraded = upgrade(schedules);
         reached.reach(Mark.STANDBY_TOOK_OVER, takeOvers(schedules));
         accidents(schedules, reached);
+        reached.addAll(switchReleases(schedules));
         for (Mark mark : Mark.values()) {
             Marks special = BY_AUTHORITY.contains(mark) ? reconfigured : upgraded;
             boolean isSpecial = BY_AUTHORITY.contains(mark) || BY_UPGRADE.contains(mark);
@@ -219,6 +221,33 @@ class RandomSchedulesTest {
             SimReport report = Simulation.run(Simulation.generate(seed, 4, "upgrade"));
             assertEquals(List.of(), report.violations(), report.scenario()::toString);
             report.marks().counts().keySet().forEach(reached::reach);
+        }
+        return reached;
+    }
+
+    @Test
+    @Tag("full")
+    void aGroupSwitchesReleasesDespiteFaultsAndEveryMistakeOfItsOperator() {
+        Marks reached = switchReleases(100);
+        BY_RELEASE.forEach(mark -> assertTrue(reached.has(mark), () -> "never reached: " + mark));
+    }
+
+    /** Only schedules with f Byzantine replicas run, and each must switch. At least eight run, and more until every mark is reached. */
+    private static Marks switchReleases(int schedules) {
+        Marks reached = new Marks();
+        int ran = 0;
+        for (long seed = 0; seed < schedules && (ran < 8 || !BY_RELEASE.stream().allMatch(reached::has)); seed++) {
+            Scenario scenario = Simulation.generate(seed, 4, "release");
+            if (hasByzantineReplica(scenario.plan())) {
+                SimReport report = Simulation.run(scenario);
+                assertEquals(List.of(), report.violations(), scenario::toString);
+                assertTrue(
+                        report.marks().has(Mark.RELEASE_SWITCHED)
+                                || report.marks().has(Mark.RELEASE_SWITCHED_FROM_FIRST),
+                        scenario::toString);
+                report.marks().counts().keySet().forEach(reached::reach);
+                ran++;
+            }
         }
         return reached;
     }

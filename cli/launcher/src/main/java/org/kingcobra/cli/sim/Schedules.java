@@ -1,5 +1,6 @@
 package org.kingcobra.cli.sim;
 
+import org.kingcobra.sim.internal.workload.ReleaseWorkload;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import java.util.EnumSet;
@@ -67,6 +68,7 @@ record Schedules(
     private Schedules inTurn(int turn, RandomStream random) {
         int further = Math.min(1 + random.below(2), GroupSize.MAX_REPLICAS - replicas);
         return switch (turn) {
+            case 8 -> new Schedules(seed, replicas, kinds, Optional.of(ReleaseWorkload.NAME), 0, 0, geography);
             case 11 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0, geography);
             case 15 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
             case 20 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);

@@ -34,13 +34,13 @@ class SchedulesTest {
     }
 
     @Test
-    void theFirstDozenSchedulesReachGovernanceTheLedgerAndTheMarket() {
+    void theFirstDozenSchedulesReachGovernanceTheLedgerTheMarketAndASwitchOfTheRelease() {
         List<String> names = LongStream.range(0, 12)
                 .mapToObj(PLAIN::scenario)
                 .map(Scenario::workload)
                 .toList();
 
-        assertTrue(names.containsAll(List.of("core", "consortium", "ledger", "commerce")), names::toString);
+        assertTrue(names.containsAll(List.of("core", "consortium", "ledger", "commerce", "release")), names::toString);
     }
 
     @Test

@@ -3,8 +3,12 @@ package org.kingcobra.sim.internal.check;
 import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
+import static org.kingcobra.sim.check.InvariantId.RELEASE_SWITCH;
 import static org.kingcobra.sim.check.InvariantId.VALIDITY;
 
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import java.util.ArrayDeque;
@@ -47,7 +51,7 @@ import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.model.CoreModel;
 
 /**
- * Checks {@code validity}, {@code exactly-once}, {@code core-rules} and the replicas' half of {@code correct-replies}.
+ * Checks {@code validity}, {@code exactly-once}, {@code core-rules}, a part of {@code release-switch} and the replicas' half of {@code correct-replies}.
  * It executes the group's history again, with the {@link ModelClientTable}, the {@link CoreModel} and the workload's
  * {@link Model}, and compares every reply. It stops at the first difference, since all later replies may differ too.
  */
@@ -71,6 +75,9 @@ final class Reexecution implements Check, Order {
     private Optional<Violation> suspicion = Optional.empty();
     private final Set<String> statuses = new TreeSet<>();
     private boolean stopped;
+
+    /** The first batch of each release of KingCobra. */
+    private final NavigableMap<Long, Long> releases = new TreeMap<>();
 
     Reexecution(SignedEnvelopes asked, History history, Services services, Violations findings) {
         this.asked = asked;
@@ -113,8 +120,9 @@ final class Reexecution implements Check, Order {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Executed) {
+        if (event instanceof Executed executed) {
             onExecuted();
+            checkRelease(executed);
         } else if (event instanceof RunEnded) {
             // A nondeterministic service differs from its model too, but the invariant agreement names the cause.
             suspicion.filter(unused -> !findings.has(AGREEMENT)).ifPresent(findings::add);
@@ -126,6 +134,21 @@ final class Reexecution implements Check, Order {
             if (!stopped) {
                 new OneBatch(next).replay();
             }
+        }
+    }
+
+    /** Every execution of a batch counts, also a replay after a restart. */
+    private void checkRelease(Executed event) {
+        long own = event.executor().ownPlatform().release();
+        Map.Entry<Long, Long> next = releases.higherEntry(own);
+        boolean isTooEarly = event.sequence() < releases.getOrDefault(own, Long.MAX_VALUE);
+        boolean isTooLate = next != null && event.sequence() >= next.getValue();
+        if (event.sequence() <= lastSequence() && (isTooEarly || isTooLate)) {
+            violation(
+                    RELEASE_SWITCH,
+                    event,
+                    "it runs the batch on release " + own + ", and the first batches of the group's releases are "
+                            + releases);
         }
     }
 
@@ -158,7 +181,9 @@ final class Reexecution implements Check, Order {
         }
 
         void replay() {
-            services.core().beginBatch(event.sequence());
+            long release = services.core().beginBatch(event.sequence());
+            releases.putIfAbsent(release, event.sequence());
+            services.model().runsOn(release, tag -> services.core().version(tag) > 0);
             services.clock().beginBatch(event.sequence());
             services.model().opened(event.execution().breakers());
             replayAll();

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.event;
 
+import java.util.function.IntPredicate;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,13 @@ public interface Model {
 
     /** Receives the group's actual reply to each operation, once and in order, after {@link #apply}. */
     default void answered(int service, Ordered command, Reply reply) {}
+
+    /**
+     * Receives the group's release of KingCobra for each batch, before its first operation.
+     *
+     * @param isActive whether the group has recorded the service with a tag
+     */
+    default void runsOn(long release, IntPredicate isActive) {}
 
     /** Receives the circuit breakers of each batch, before its first operation. */
     default void opened(List<Breaker> breakers) {}

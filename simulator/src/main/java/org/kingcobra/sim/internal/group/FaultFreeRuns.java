@@ -31,6 +31,7 @@ public final class FaultFreeRuns {
         if (scenario.deployment().reconfigures()
                 || scenario.deployment().hasEmptyFolders()
                 || workload.isUpgraded()
+                || workload.switchesRelease()
                 || workload.hasRunawayHandlers()) {
             return FaultFreePeriod.NONE;
         }

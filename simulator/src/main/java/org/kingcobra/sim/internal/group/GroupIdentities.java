@@ -51,6 +51,9 @@ final class GroupIdentities {
 
     private static final long REMEMBERED_BYTES_MAX = 256L << 20;
 
+    /** Only a group with a storage limit has the settings for its releases. */
+    private static final long STORED_BYTES_MAX = 1L << 30;
+
     private final Keys keys;
     private final List<Identity> replicas = new ArrayList<>();
     private final List<Identity> clients = new ArrayList<>();
@@ -85,6 +88,7 @@ final class GroupIdentities {
                 .filter(any -> !shape.deployment().reconfigures());
         boolean needsAuthority = shape.deployment().reconfigures()
                 || shape.workload().isUpgraded()
+                || shape.workload().switchesRelease()
                 || shape.workload().hasRunawayHandlers();
         authority = own.map(held -> clients.stream()
                         .filter(client -> held.includes(client.id()))
@@ -109,7 +113,8 @@ final class GroupIdentities {
                 shape.settings().checkpointInterval(),
                 entries,
                 REMEMBERED_BYTES_MAX,
-                PAGE_BYTES);
+                PAGE_BYTES,
+                shape.workload().switchesRelease() ? STORED_BYTES_MAX : Long.MAX_VALUE);
     }
 
     /** Each replica has a placeholder until its key is {@linkplain #install installed}. */

@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.group;
 
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 
+import org.kingcobra.sim.internal.model.ModelReleases;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -228,8 +229,12 @@ final class RunChecks implements Observer {
         public Optional<RecoveryResult> log(int replicaId) {
             return group.deployment().forgets()
                     ? Optional.empty()
-                    : Optional.of(ReplicaLog.inspect(
-                            group.disk(replicaId), group.replica(replicaId).logOwner()));
+                    : Optional.of(group.releases().inspect(replicaId));
+        }
+
+        @Override
+        public ModelReleases releases() {
+            return group.releases().model();
         }
 
         @Override

@@ -86,6 +86,7 @@ final class SimGroup {
     private final Session session;
     private final GroupIdentities identities;
     private final SimMachines machines;
+    private final SimReleases releases;
     private final RunawayHandlers runaways;
     private final ByzantineCommandGenerator rogueCommands;
     private final Optional<GroupBoots> boots;
@@ -119,6 +120,7 @@ final class SimGroup {
         identities =
                 setup.map(given -> new GroupIdentities(given, shape)).orElseGet(() -> new GroupIdentities(seed, shape));
         machines = new SimMachines(this);
+        releases = new SimReleases(this);
         runaways = new RunawayHandlers(this);
         rogueCommands = new ByzantineCommandGenerator(this);
         log.observe(rogueCommands);
@@ -173,9 +175,9 @@ final class SimGroup {
         replicas.get(replicaId).receive(from, message);
     }
 
-    /** Whether a replica's start lets it exchange this message with a peer. */
+    /** Whether a replica's release and its start let it exchange this message with a peer. */
     private boolean passes(int replicaId, int peer, SimMessage message) {
-        return boots.isEmpty() || boots.get().passes(replicaId, peer, message);
+        return releases.link(replicaId, peer) && (boots.isEmpty() || boots.get().passes(replicaId, peer, message));
     }
 
     /** Starts a replica with its folder as it is, as soon as its machine is not paused. */
@@ -215,9 +217,11 @@ final class SimGroup {
         }
     }
 
-    /** An old release may lack a version. Any other misfit shows a change without a version, or services that are not deterministic. */
+    /** An old release may lack a version, or halt for a switch. Any other misfit shows a change without a version, or services that are not deterministic. */
     private void stopIncompatible(int replicaId, SimReplica replica, IncompatibleServicesException incompatible) {
-        if (isUpgraded() && incompatible.lacksVersion() && !machines.isUpgraded(replicaId)) {
+        if (replica == replicas.get(replicaId) && releases.halts(replicaId)) {
+            replica.node().stop();
+        } else if (isUpgraded() && incompatible.lacksVersion() && !machines.isUpgraded(replicaId)) {
             publish(new VersionMissing(nowMicros(), replicaId));
         } else if (isUpgraded() && !isByzantine(replicaId)) {
             violate(Violation.ofIncompatibleRelease(
@@ -374,6 +378,10 @@ final class SimGroup {
 
     SimMachines machines() {
         return machines;
+    }
+
+    SimReleases releases() {
+        return releases;
     }
 
     boolean isFaulty(int replicaId) {
@@ -543,6 +551,9 @@ final class SimGroup {
     List<Mount> mounts(int replicaId) {
         Session process =
                 copies.apply(replicaId).map(copy -> copy.begin(setting)).orElse(session);
+        if (releases.isSwitched()) {
+            return process.mountsIn(releases.installed(replicaId));
+        }
         return isUpgraded() && !machines.isUpgraded(replicaId) ? process.earlierMounts() : process.mounts();
     }
 
@@ -551,7 +562,7 @@ final class SimGroup {
     }
 
     BatchExecutor newExecutor(List<Mount> mounts) {
-        BatchExecutor executor = isUpgraded()
+        BatchExecutor executor = isUpgraded() || releases.isSwitched()
                 ? BatchExecutor.upgradable(
                         identities.genesis(),
                         identities.envelopes().decided(),

@@ -4,6 +4,7 @@ import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
 import static org.kingcobra.sim.check.InvariantId.ONE_SNAPSHOT;
 import static org.kingcobra.sim.check.InvariantId.VOTES_ARE_KEPT;
 
+import org.kingcobra.bft.internal.util.Release;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -112,6 +113,7 @@ final class SimReplica {
     private final SimReplyRouter replies;
     private Digest latestIncarnation = Digest.ZERO;
     private long runs;
+    private int release = Release.NUMBER;
     private final SimLoop loop;
     private final RandomStream installs;
     private final RandomStream compilations;
@@ -181,7 +183,7 @@ final class SimReplica {
     }
 
     private BatchExecutor newExecutor(List<Mount> mounts) {
-        BatchExecutor executor = group.newExecutor(mounts);
+        BatchExecutor executor = group.releases().actAs(release, group.newExecutor(mounts));
         executor.compileCodecsAfter(1 << compilations.below(COMPILE_USES_BITS));
         return executor.observedBy(new Watchdog());
     }
@@ -251,15 +253,16 @@ final class SimReplica {
 
     /** @param distrust the reason to quarantine the files, although they look intact */
     void start(Optional<String> distrust) {
-        if (!group.machines().isOn(replicaId)) {
+        if (!group.machines().isOn(replicaId) || !group.releases().opens(replicaId, disk)) {
             return;
         }
+        release = group.releases().installed(replicaId);
         costs = new CostModel(loop::charge);
         budgets = new SimBudgets(group, replicaId, this::offer);
         catchUp = new CatchUpCheck(group.settings().leaderTimeoutMicros(), clock.nowMicros());
         ReplicaConfig config = config();
         LogSettings log =
-                new LogSettings(logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, RunContext.RING);
+                new LogSettings(logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, RunContext.RING, release);
         Digest nonce =
                 Digest.hasher().add(replicaId).add(group.randomLong(replicaId)).digest();
         Durability durability = group.deployment().durability();
@@ -285,9 +288,15 @@ final class SimReplica {
             reportClockLater(runs);
             IntStream.range(0, group.replicaCount())
                     .filter(other -> other != replicaId) // A new process has new links.
+                    .filter(other -> group.releases().link(replicaId, other))
                     .forEach(other -> group.replica(other).handle((peer, now) -> peer.linked(replicaId, now)));
             group.clients().forEach(client -> client.linked(replicaId));
         }
+    }
+
+    /** The release of KingCobra that it has started last. */
+    int release() {
+        return release;
     }
 
     ByteString logOwner() {
@@ -715,7 +724,7 @@ final class SimReplica {
             ByteString envelope = group.identities().sign(replicaId, operation, command);
             if (isAlive()) {
                 group.broadcast(replicaId, new SimMessage.Request(envelope));
-                if (group.deployment().reconfigures() || group.isUpgraded() || takesPart()) {
+                if (group.deployment().reconfigures() || group.isUpgraded() || group.releases().isSwitched() || takesPart()) {
                     submitOwn(envelope);
                 }
             }

@@ -116,6 +116,12 @@ public final class SimRun {
             script.start(scenario.healAtMicros());
             scripts.add(0, script);
         });
+        if (group.releases().isSwitched() && !scenario.deployment().forgets()) {
+            SimReleaseSwitch script = new SimReleaseSwitch(group, scenario.healAtMicros());
+            group.observe(script);
+            script.start();
+            scripts.add(0, script);
+        }
         group.runaways().start(operator::holder);
         group.start();
         group.settle(scenario.healAtMicros());

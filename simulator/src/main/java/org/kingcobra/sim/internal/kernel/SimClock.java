@@ -40,6 +40,10 @@ public final class SimClock {
                 : -Math.floorDiv(-Math.multiplyExact(delayMicros, MILLION), MILLION + ratePpm);
     }
 
+    public boolean isPaused() {
+        return paused;
+    }
+
     /** Runs an action of the process, as soon as the process is not paused. */
     public void run(Runnable action) {
         if (paused) {

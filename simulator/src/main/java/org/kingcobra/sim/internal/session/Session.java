@@ -18,6 +18,11 @@ public interface Session {
         return mounts();
     }
 
+    /** The standard services of one release of KingCobra, for a workload that switches releases. */
+    default List<Mount> mountsIn(int release) {
+        return mounts();
+    }
+
     /**
      * Creates the program of an honest client.
      *
