@@ -1,6 +1,5 @@
 package org.kingcobra.cli.sim;
 
-import org.kingcobra.sim.internal.workload.ReleaseWorkload;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import java.util.EnumSet;
@@ -17,6 +16,7 @@ import org.kingcobra.sim.internal.core.CoreWorkload;
 import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.internal.start.AccidentsWorkload;
+import org.kingcobra.sim.internal.workload.ReleaseWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Geography;

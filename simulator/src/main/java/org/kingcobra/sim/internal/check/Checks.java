@@ -53,7 +53,11 @@ public final class Checks implements Observer {
         this.context = context;
         History history = new History();
         AgreedTimeCheck clock = new AgreedTimeCheck(context.chain().newest(), findings);
-        CoreModel core = new CoreModel(context.first(), context.limits(), /* listsClients= */ false, context.view().releases());
+        CoreModel core = new CoreModel(
+                context.first(),
+                context.limits(),
+                /* listsClients= */ false,
+                context.view().releases());
         reexecution = new Reexecution(
                 asked,
                 history,

@@ -1,6 +1,5 @@
 package org.kingcobra.sim.internal.check;
 
-import org.kingcobra.sim.internal.model.ModelReleases;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.math.RoundingMode;
@@ -22,6 +21,7 @@ import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.sim.internal.kernel.SimDisk;
+import org.kingcobra.sim.internal.model.ModelReleases;
 
 /**
  * The facts about a run that its invariants need.

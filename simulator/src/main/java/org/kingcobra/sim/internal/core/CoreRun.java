@@ -4,7 +4,6 @@ import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
 
-import org.kingcobra.sim.internal.model.ModelReleases;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -35,6 +34,7 @@ import org.kingcobra.sim.internal.check.ReplyProseCheck;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.internal.model.ModelReleases;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;

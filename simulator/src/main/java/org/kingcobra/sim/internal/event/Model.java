@@ -1,11 +1,11 @@
 package org.kingcobra.sim.internal.event;
 
-import java.util.function.IntPredicate;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;

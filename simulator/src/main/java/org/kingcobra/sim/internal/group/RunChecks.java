@@ -2,7 +2,6 @@ package org.kingcobra.sim.internal.group;
 
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 
-import org.kingcobra.sim.internal.model.ModelReleases;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -14,7 +13,6 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
-import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.Checks;
 import org.kingcobra.sim.internal.check.FairSharesCheck;
@@ -36,6 +34,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.Suspected;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.model.ModelReleases;
 import org.kingcobra.sim.report.Mark;
 
 /** Passes a group's events to its invariants, and their violations back to the group. */

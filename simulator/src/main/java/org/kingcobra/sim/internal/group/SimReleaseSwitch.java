@@ -100,7 +100,8 @@ final class SimReleaseSwitch extends OperatorScript {
     /** On a folder without a log, the new release would begin as a new replica. */
     private boolean startTooEarly() {
         int replicaId = random.below(group.replicaCount());
-        if (isRunning(replicaId) && LogSalvage.lastRelease(group.disk(replicaId)).isPresent()) {
+        if (isRunning(replicaId)
+                && LogSalvage.lastRelease(group.disk(replicaId)).isPresent()) {
             kill(replicaId);
             start(replicaId, releases.next(), DiskOutcome.KILLED);
             releases.install(replicaId, releases.first());
@@ -207,8 +208,8 @@ final class SimReleaseSwitch extends OperatorScript {
     }
 
     private void startAfterHalt(int replicaId) {
-        boolean mayForget = group.faultyReplicas()
-                < group.identities().membership().size().f();
+        boolean mayForget =
+                group.faultyReplicas() < group.identities().membership().size().f();
         if (makesMistake()) {
             start(replicaId, releases.first(), DiskOutcome.KILLED);
         } else if (mayForget && makesMistake()) {
@@ -259,9 +260,11 @@ final class SimReleaseSwitch extends OperatorScript {
         if (!steps.isEmpty() && makesMistake()) {
             boolean crashesAll = random.below(2) == 0;
             group.reach(Mark.CRASHED_IN_MIGRATION);
-            group.after(0, () -> machines()
-                    .filter(each -> !steps.isEmpty() && (crashesAll || each == replicaId) && isRunning(each))
-                    .forEach(this::kill));
+            group.after(
+                    0,
+                    () -> machines()
+                            .filter(each -> !steps.isEmpty() && (crashesAll || each == replicaId) && isRunning(each))
+                            .forEach(this::kill));
         }
     }
 }

@@ -4,7 +4,6 @@ import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
 import static org.kingcobra.sim.check.InvariantId.ONE_SNAPSHOT;
 import static org.kingcobra.sim.check.InvariantId.VOTES_ARE_KEPT;
 
-import org.kingcobra.bft.internal.util.Release;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -46,6 +45,7 @@ import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.Configuration.Member;
@@ -261,8 +261,8 @@ final class SimReplica {
         budgets = new SimBudgets(group, replicaId, this::offer);
         catchUp = new CatchUpCheck(group.settings().leaderTimeoutMicros(), clock.nowMicros());
         ReplicaConfig config = config();
-        LogSettings log =
-                new LogSettings(logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, RunContext.RING, release);
+        LogSettings log = new LogSettings(
+                logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, RunContext.RING, release);
         Digest nonce =
                 Digest.hasher().add(replicaId).add(group.randomLong(replicaId)).digest();
         Durability durability = group.deployment().durability();
@@ -724,7 +724,10 @@ final class SimReplica {
             ByteString envelope = group.identities().sign(replicaId, operation, command);
             if (isAlive()) {
                 group.broadcast(replicaId, new SimMessage.Request(envelope));
-                if (group.deployment().reconfigures() || group.isUpgraded() || group.releases().isSwitched() || takesPart()) {
+                if (group.deployment().reconfigures()
+                        || group.isUpgraded()
+                        || group.releases().isSwitched()
+                        || takesPart()) {
                     submitOwn(envelope);
                 }
             }

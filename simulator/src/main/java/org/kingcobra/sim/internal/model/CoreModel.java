@@ -3,8 +3,6 @@ package org.kingcobra.sim.internal.model;
 import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
-import org.kingcobra.bft.service.ChangeSetting;
-import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
@@ -38,6 +36,8 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.sim.check.InvariantId;
 
@@ -369,11 +369,13 @@ public final class CoreModel {
     private Supplier<ByteString> check(Step step, AuthorityCommandProto command) {
         Optional<ChangeSetting> order = releaseOrderIn(command);
         if (order.isPresent()) {
-            Runnable effect = settings.orderRelease(order.get().name(), order.get().value());
+            Runnable effect =
+                    settings.orderRelease(order.get().name(), order.get().value());
             return () -> {
                 effect.run();
                 return RecordCodec.of(ActiveSetting.class)
-                        .encode(new ActiveSetting(CORE, order.get().name(), order.get().value()));
+                        .encode(new ActiveSetting(
+                                CORE, order.get().name(), order.get().value()));
             };
         } else if (command.hasRequest()) {
             Request<?> request = ModelPermits.requestIn(command.getRequest()).orElseThrow();

@@ -5,7 +5,6 @@ import java.util.function.LongFunction;
 import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.ServiceProto;
 
-
 /**
  * The releases of KingCobra that a group can run.
  *

@@ -2,13 +2,13 @@ package org.kingcobra.sim.internal.model;
 
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
-import org.kingcobra.bft.internal.util.Release;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.util.wire.SettingChangeProto;
 import org.kingcobra.bft.membership.Configuration;
@@ -149,6 +149,9 @@ final class ModelSettings {
     void compare(BatchExecutor executor, FirstDifference found) {
         found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
         found.expect("the Java release", javaRelease, executor.orderedPlatform().java());
-        found.expect("the ordered release", orderedRelease, executor.orderedPlatform().release());
+        found.expect(
+                "the ordered release",
+                orderedRelease,
+                executor.orderedPlatform().release());
     }
 }

@@ -1,12 +1,13 @@
 package org.kingcobra.sim.internal.workload;
 
-import java.util.function.IntPredicate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -23,8 +24,6 @@ import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
-
-import org.kingcobra.bft.CoreStatus;
 
 /**
  * A standard service in a switch of KingCobra's release. Each release charges another fee for a deposit, and migrates the

@@ -157,7 +157,8 @@ final class BackupChecks {
 
     /** Only then can a later release open the file. Under faults, the group may fail to take a checkpoint in time. */
     private void requireNoTail(Path file, Backups.Backup backup) throws IOException, MalformedStateException {
-        long checkpoint = new StoredGroup(file).restoreCheckpoint(mounts).executor().sequence();
+        long checkpoint =
+                new StoredGroup(file).restoreCheckpoint(mounts).executor().sequence();
         InvariantViolationException.unless(
                 checkpoint == backup.sequence(), TRUE_RECORDS, "%s has a tail after checkpoint %s", backup, checkpoint);
     }

@@ -5,7 +5,6 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_CONVICTION;
 import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
 
-import org.kingcobra.bft.internal.util.Release;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
@@ -30,6 +29,7 @@ import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
@@ -134,7 +134,8 @@ final class ConsortiumRun implements AutoCloseable {
         Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
         GroupConfig config = cards.signAll(founders, GroupDriver.BOOTSTRAPPED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
-                .withHistory(new Digest(Release.stamp(Digest.hasher().add(seed).digest().bytes(), Release.NUMBER)));
+                .withHistory(new Digest(
+                        Release.stamp(Digest.hasher().add(seed).digest().bytes(), Release.NUMBER)));
         oracle = new ConsortiumOracle(config, hasCommerce, marks);
         business = new PartyTraffic(founders, oracle, random);
         recoveries = new Recoveries(business);

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
-import org.kingcobra.bft.internal.util.Release;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
@@ -30,6 +29,7 @@ import org.kingcobra.bft.internal.archive.history.HistoryException;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.internal.util.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.util.wire.HistoryEntryProto;
@@ -269,7 +269,8 @@ final class HistoryChecks {
     private void auditBesideAnotherHistory(Path folder) throws IOException {
         Path other = copyOf(folder);
         Path files = requireNonNull(filesIn(other).get(0).getParent());
-        Digest otherId = new Digest(Release.stamp(Digest.of(group.historyId().bytes()).bytes(), Release.NUMBER));
+        Digest otherId =
+                new Digest(Release.stamp(Digest.of(group.historyId().bytes()).bytes(), Release.NUMBER));
         Files.move(
                 files,
                 files.resolveSibling(String.valueOf(files.getFileName())

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.archive.backup;
 
-import org.kingcobra.bft.internal.message.Membership;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.internal.execution.governance.Platform;
 import org.kingcobra.bft.internal.execution.governance.ReleaseState;
 import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskCheckpoint;

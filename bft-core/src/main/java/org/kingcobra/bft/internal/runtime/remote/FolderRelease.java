@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
-import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.crypto.Ed25519;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,10 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.internal.archive.backup.GroupRecord;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.archive.backup.LogOwner;
 import org.kingcobra.bft.internal.archive.backup.SwitchProof;
 import org.kingcobra.bft.internal.execution.governance.Platform;
+import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.node.replica.ReleaseGate;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.storage.log.LogSalvage;
@@ -48,7 +47,8 @@ final class FolderRelease {
                         .flatMap(owner -> LogOwner.decode(owner).stream())
                         .toList();
         try (ClientEndpoint links = ClientEndpoint.linkedMonitor(config, member.identity(), LINK_TIMEOUT)) {
-            Membership group = Membership.first(config.withChain(links.configurations()).chain(), Ed25519.fastest());
+            Membership group =
+                    Membership.first(config.withChain(links.configurations()).chain(), Ed25519.fastest());
             List<Integer> peers = group.chain().newest().members().keySet().stream()
                     .filter(peer -> peer != member.replicaId())
                     .toList();
