@@ -17,10 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.archive.backup.BackupTaker;
-import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.archive.backup.SwitchProof;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.governance.Platform;
@@ -82,9 +80,7 @@ class ReleaseSwitchTest {
                 .node()
                 .answerBackup(3, group.identity(3).id(), request.build(), group.nowMicros())
                 .build());
-        GroupRecord record = new GroupRecord(group.genesis(), GroupConfig.Rules.defaults());
-        return new SwitchProof(record, group.membership().historyId(), donors, new Platform(release, JAVA))
-                .isShownByAnyOf(List.of(peer));
+        return new SwitchProof(group.membership(), donors, new Platform(release, JAVA)).isShownByAnyOf(List.of(peer));
     }
 
     @ParameterizedTest
