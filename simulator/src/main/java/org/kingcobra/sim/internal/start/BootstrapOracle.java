@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.node.replica.BootToken;
 import org.kingcobra.bft.internal.node.replica.BootstrapProof;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
@@ -63,7 +64,10 @@ final class BootstrapOracle {
         return owners.getOrDefault(token, -1) == replicaId;
     }
 
-    /** The tokens in a list by replica id; empty unless they are true tokens of Q voters, by ascending id. */
+    /**
+     * The tokens in a list by replica id; empty unless they are true tokens of Q voters, by ascending id, and this
+     * release's number follows them.
+     */
     Optional<SortedMap<Integer, ByteString>> founders(ByteString list) {
         TreeMap<Integer, ByteString> tokens = new TreeMap<>();
         for (int at = 0; at + ENTRY_BYTES <= list.size(); at += ENTRY_BYTES) {
@@ -74,7 +78,9 @@ final class BootstrapOracle {
             }
             tokens.put(replicaId, token);
         }
-        return list.size() == genesis.size().quorum() * ENTRY_BYTES ? Optional.of(tokens) : Optional.empty();
+        boolean namesThisRelease = list.size() == genesis.size().quorum() * ENTRY_BYTES + 1
+                && list.byteAt(list.size() - 1) == Release.NUMBER;
+        return namesThisRelease ? Optional.of(tokens) : Optional.empty();
     }
 
     /** Whether a quorum has decided on these tokens, and they make this history. */

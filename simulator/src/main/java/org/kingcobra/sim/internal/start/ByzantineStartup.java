@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.node.replica.BootToken;
 import org.kingcobra.bft.internal.node.replica.BootstrapProof;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.LinkHistory;
 import org.kingcobra.bft.internal.util.wire.LinkWitness;
@@ -275,7 +276,13 @@ final class ByzantineStartup {
     }
 
     private ByteString trueList() {
-        return ByteString.copyFrom(entries());
+        return list(entries(), Release.NUMBER);
+    }
+
+    /** The lists of release 1 name no release. */
+    private static ByteString list(List<ByteString> entries, int release) {
+        ByteString tokens = ByteString.copyFrom(entries);
+        return release == Release.FIRST ? tokens : tokens.concat(ByteString.copyFrom(new byte[] {(byte) release}));
     }
 
     /** A batch that fails one check of a list of tokens. */
@@ -284,7 +291,8 @@ final class ByzantineStartup {
         int last = entries.size() - 1;
         int any = random.below(entries.size());
         int spare = site.machines() - 1;
-        switch (random.below(8)) {
+        int release = Release.NUMBER;
+        switch (random.below(9)) {
             case 0 -> entries.remove(any);
             case 1 -> entries.set(last, entries.get(0));
             case 2 -> entries.add(entries.remove(0));
@@ -292,11 +300,12 @@ final class ByzantineStartup {
             case 4 -> {
                 return random.below(2) == 0 ? Batch.EMPTY : Batch.of(List.of(trueList(), trueList()));
             }
+            case 5 -> release += random.below(2) == 0 ? -1 : 1;
             default -> {
                 int replicaId = entries.get(any).byteAt(0);
                 entries.set(any, entry(replicaId, falseToken(replicaId)));
             }
         }
-        return Batch.of(List.of(ByteString.copyFrom(entries)));
+        return Batch.of(List.of(list(entries, release)));
     }
 }
