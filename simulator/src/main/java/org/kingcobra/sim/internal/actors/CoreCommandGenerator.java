@@ -124,15 +124,28 @@ public final class CoreCommandGenerator {
     }
 
     private SettingChangeProto.Builder settingChange(BatchExecutor group) {
-        SettingChangeProto.Builder change = SettingChangeProto.newBuilder();
-        if (onceIn(4)) {
-            long release = group.ownPlatform().release() + random.pick(List.of(-1, 0, 1, 1, 1, 8, 9));
-            return change.setName(ChangeSetting.RELEASE).setValue(String.valueOf(release));
+        if (onceIn(3)) {
+            return random.pick(releaseChanges(group.ownPlatform().release()));
         }
-        return onceIn(3)
-                ? change.setName(ChangeSetting.JAVA_RELEASE).setValue(random.pick(List.of("16", "17", "25", "999999")))
-                : change.setName(onceIn(8) ? "nonsense" : ChangeSetting.STORED_MEBIBYTES_MAX)
-                        .setValue(onceIn(8) ? "much" : String.valueOf(nearStorageLimit(group)));
+        return change(
+                onceIn(8) ? "nonsense" : ChangeSetting.STORED_MEBIBYTES_MAX,
+                onceIn(8) ? "much" : String.valueOf(nearStorageLimit(group)));
+    }
+
+    /** The releases of Java and of KingCobra at and beyond their limits. */
+    private static List<SettingChangeProto.Builder> releaseChanges(long release) {
+        List<SettingChangeProto.Builder> changes = new ArrayList<>();
+        for (int java : List.of(16, 17, 25, 999_999)) {
+            changes.add(change(ChangeSetting.JAVA_RELEASE, String.valueOf(java)));
+        }
+        for (int step : List.of(-1, 0, 1, 8, 9)) {
+            changes.add(change(ChangeSetting.RELEASE, String.valueOf(release + step)));
+        }
+        return changes;
+    }
+
+    private static SettingChangeProto.Builder change(String name, String value) {
+        return SettingChangeProto.newBuilder().setName(name).setValue(value);
     }
 
     /** A number of MiB just below, at or above the group's storage limit. */
