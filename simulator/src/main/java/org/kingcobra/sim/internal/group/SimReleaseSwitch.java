@@ -122,8 +122,8 @@ final class SimReleaseSwitch extends OperatorScript {
 
     /** It repeats one envelope, because a second order of the next Java release would halt the new release too. */
     private boolean order(BatchExecutor executor) {
-        Platform before = new Platform(releases.first(), SimReleases.JAVA);
-        if (!executor.orderedPlatform().equals(before)) {
+        Platform ordered = executor.orderedPlatform();
+        if (ordered.release() > releases.first() || ordered.java() > SimReleases.JAVA) {
             return true;
         }
         if (order.filter(envelope -> !executor.isSpent(envelope)).isEmpty()) {

@@ -54,6 +54,12 @@ public final class ReleaseWorkload implements Workload {
         return true;
     }
 
+    /** The authority sends its order from the first client's node. */
+    @Override
+    public Size sizeFor(Size load) {
+        return new Size(Math.max(1, load.clients()), load.operations(), load.together());
+    }
+
     @Override
     public Session begin(Setting setting) {
         return new Switching(setting.size());
