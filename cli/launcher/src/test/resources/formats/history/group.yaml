@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: e8a7456cbd2eb312c75f58f1dafc83f1d84ce5b257535e267d42e463cd85b6bd
+group: e146b49b6cddc4d1ea7870795e356afd6fedbe5ff150b27a066b231b4f7f2fca
 replicas:
-  0: localhost:25001
+  0: localhost:16001
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: e4acd96affd76ec41f5384df7a84644a7a43aae3ce2306d36880d104de203e9d
-  authority: 7784586696920ed14b27e547ef75cdbe82241a6aa46625ba7a78dc1e55f82f5d
+  nonce: 02ec42ac76f924faefd6ca0a401584927a43aae3ce2306d36880d104de203e9d
+  authority: d94c372d86f3017567e21c40012d6711e9d315007cadc1ce5591b5ef1a277133
   keys:
-    0: 633d1c660d2e3d6eee7ada9f7b33a35fe63d9ce4a405f139c04435b3013e0ae4
+    0: 39e0ec7f5af6378f1a27b15c4ffdc5fbd42fc6aee82bf4e22303fd56cd3c98f4
   parties: acme
   operators: acme
 rules:

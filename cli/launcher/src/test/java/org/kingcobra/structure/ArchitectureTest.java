@@ -133,7 +133,7 @@ class ArchitectureTest {
             observe: admin bft idempotency runtime schema status untyped
             metrics: admin bft idempotency observe schema status typed
             embedded: bft client crypto determinism execution membership net replica runtime state status typed untyped wire
-            remote: admin backup bft client crypto determinism embedded envelope execution history idempotency log membership message net order replica runtime schema signer state status typed untyped wire
+            remote: admin backup bft client crypto determinism embedded envelope execution governance history idempotency log membership message net order replica runtime schema signer state status typed untyped wire
             bftsmart: bft client crypto embedded envelope execution membership replica runtime status
             """;
 
@@ -174,8 +174,8 @@ class ArchitectureTest {
 
     @Test
     void pureCodeHasNoThreadAndNoClock() {
-        // GroupOptions names the default clock, and ConsortiumWorkload passes an interrupt on.
-        DescribedPredicate<JavaClass> pure = PURE.and(not(called(REAL_FILES + " GroupOptions ConsortiumWorkload")));
+        // GroupOptions names the default clock, and ConsortiumWorkload and SimReleases pass an interrupt on.
+        DescribedPredicate<JavaClass> pure = PURE.and(not(called(REAL_FILES + " GroupOptions ConsortiumWorkload SimReleases")));
         forbid(
                 pure,
                 describe(
