@@ -1,5 +1,6 @@
 package org.kingcobra.fusion.service;
 
+import org.kingcobra.bft.internal.util.Release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,6 +22,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.execution.governance.ReleaseState;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
@@ -125,7 +128,8 @@ class DecodingProperties {
     }
 
     @Property(tries = 100)
-    void aDamagedSnapshotIsRestoredOrMalformed(@ForAll @IntRange(max = 100_000) int place, @ForAll byte value) {
+    void aDamagedSnapshotIsRestoredOrMalformed(@ForAll @IntRange(max = 100_000) int place, @ForAll byte value)
+            throws MalformedStateException {
         FusionRig busy = busyRig();
         StateImage state = busy.harness.unwrap(BatchExecutor.class).snapshot();
         List<Page> pages = new ArrayList<>(state.pages());
@@ -134,11 +138,14 @@ class DecodingProperties {
         bytes[place % bytes.length] = value;
         pages.set(place % pages.size(), Page.of(ByteString.copyFrom(bytes)));
         SortedMap<String, Digest> roots = busy.harness.stateRoots();
+        StateImage damaged = new StateImage(state.summary(), pages);
         try {
-            busy.harness.unwrap(BatchExecutor.class).restore(new StateImage(state.summary(), pages));
+            busy.harness.unwrap(BatchExecutor.class).restore(damaged);
             busy.harness.stateRoots();
         } catch (MalformedStateException e) {
             assertTrue(!roots.isEmpty());
+        } catch (IncompatibleServicesException e) { // The damage has made it the valid state of a later release.
+            assertTrue(ReleaseState.of(damaged).last() > Release.NUMBER, e::toString);
         }
     }
 
