@@ -9,13 +9,14 @@
     <artifactId>bench-peers</artifactId>
     <version>0.2.0</version>
     <name>KingCobra :: bench-peers</name>
-    <description>Groups of Apache Ratis and SOFAJRaft for the benchmark: docs/internals/benchmarks.md.</description>
+    <description>Groups of Apache Ratis and SOFAJRaft, and an ActiveMQ broker, for the benchmark: docs/internals/benchmarks.md.</description>
 
     <properties>
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <ratis.version>3.3.0</ratis.version>
         <jraft.version>1.4.1</jraft.version>
+        <activemq.version>6.3.3</activemq.version>
     </properties>
 
     <dependencies>
@@ -38,6 +39,11 @@
             <groupId>com.alipay.sofa</groupId>
             <artifactId>jraft-core</artifactId>
             <version>${jraft.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.activemq</groupId>
+            <artifactId>activemq-kahadb-store</artifactId>
+            <version>${activemq.version}</version>
         </dependency>
     </dependencies>
 

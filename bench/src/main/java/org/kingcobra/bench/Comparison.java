@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kingcobra.bench.compare.BenchJvm;
 import org.kingcobra.bench.compare.BenchJvmMain;
@@ -22,6 +24,7 @@ import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.WarmUp;
+import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bench.report.Summary;
@@ -30,6 +33,9 @@ import org.kingcobra.bench.report.Summary;
 public final class Comparison implements AutoCloseable {
     private static final int CLIENTS_MAX = 64;
     private static final int PIPELINED_CLIENTS = 4;
+
+    private static final int PAYMENTS_PER_REQUEST_MAX = 4;
+    private static final int TIMES_ACTIVEMQ_MIN = 2;
 
     /** A whole rotation of the leaders is long, and so is the start of a large group. */
     private static final int LONG_WINDOWS_MAX = 3;
@@ -50,6 +56,7 @@ public final class Comparison implements AutoCloseable {
         RATIS,
         JRAFT,
         BFTSMART,
+        ACTIVEMQ,
         OTHER,
         KINGCOBRA;
 
@@ -170,6 +177,47 @@ public final class Comparison implements AutoCloseable {
                 builds(build -> new Candidate(build, "app-" + row, group, traffic)));
     }
 
+    /** A paid request beside a payment, and a work queue beside a message broker. */
+    List<BenchRow> requests() {
+        GroupSpec market = GroupSpec.of(Kind.MARKET, true);
+        String title = "TLS, with fsync, " + CLIENTS_MAX + " threads on one client, ";
+        List<Candidate> paid = new ArrayList<>();
+        paid.add(new Candidate(Rival.KINGCOBRA, "market-pay", market, Traffic.PAYMENTS));
+        paid.addAll(builds(build -> new Candidate(build, "market-request", market, Traffic.PAID_REQUESTS)));
+        List<BenchRow> rows =
+                new ArrayList<>(contest(title + "a payment, or a paid request and its reply", CLIENTS_MAX, paid));
+        compare(rows, "kingcobra-market-request", "kingcobra-market-pay", Spread::ofCpuRatios)
+                .ifPresent(cost -> note(
+                        "CPU time of a paid request",
+                        cost,
+                        "payments",
+                        median -> median.atMost(PAYMENTS_PER_REQUEST_MAX)));
+        rows.addAll(contest(
+                title + "items through a queue; the broker has no TLS",
+                CLIENTS_MAX,
+                List.of(
+                        new Candidate(Rival.ACTIVEMQ, "items", GroupSpec.of(Kind.ACTIVEMQ, true), Traffic.ITEMS),
+                        new Candidate(Rival.KINGCOBRA, "items", market, Traffic.ITEMS))));
+        compare(rows, "kingcobra-items", "activemq-items", Spread::ofRatios)
+                .ifPresent(rate -> note(
+                        "queue items over ActiveMQ's", rate, "times", median -> median.atLeast(TIMES_ACTIVEMQ_MIN)));
+        stopGroups();
+        return rows;
+    }
+
+    /** It is empty unless both rows were measured. */
+    private static Optional<Spread> compare(
+            List<BenchRow> rows, String name, String peer, BiFunction<List<Window>, List<Window>, Spread> ratios) {
+        return find(rows, name)
+                .flatMap(ours -> find(rows, peer).map(theirs -> ratios.apply(ours.windows(), theirs.windows())));
+    }
+
+    private void note(String name, Spread ratio, String unit, UnaryOperator<Figure> withTarget) {
+        benchRun.note(withTarget.apply(Figure.of(name + ", median", ratio.median(), unit)));
+        benchRun.note(Figure.of(name + ", lowest", ratio.min(), unit));
+        benchRun.note(Figure.of(name + ", highest", ratio.max(), unit));
+    }
+
     /** Many operations in flight, without sockets or files. */
     List<BenchRow> embedded() {
         List<BenchRow> rows = contest(
@@ -285,7 +333,7 @@ public final class Comparison implements AutoCloseable {
 
     private String classPath(Rival rival) {
         return switch (rival) {
-            case RATIS, JRAFT -> ClassPaths.raft(settings.notices());
+            case RATIS, JRAFT, ACTIVEMQ -> ClassPaths.peers(settings.notices());
             case OTHER -> settings.other().orElseThrow();
             case BFTSMART, KINGCOBRA -> ClassPaths.own();
         };

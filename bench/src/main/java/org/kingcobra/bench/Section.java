@@ -14,6 +14,7 @@ public enum Section {
     FUSE("fuse-10{1,3}"),
     PEERS("(ratis|jraft|other|kingcobra)-(fsync|nosync)-(1|4|16|64)|bftsmart-nosync-(1|4|16|64)"),
     APPLICATION("(other|kingcobra)-app-(transfer|query|pay|distant)"),
+    REQUESTS("kingcobra-market-pay|(other|kingcobra)-market-request|(activemq|kingcobra)-items"),
     EMBEDDED("(other|kingcobra)-single"),
     SLOW_LEADER("(other|kingcobra)-(timely|slow)-(1|64)"),
     SIZES("(other|kingcobra)-n(4|7|10|16)-(0|20)ms-(1|64)"),
@@ -36,7 +37,7 @@ public enum Section {
 
     /** Whether it runs in JVMs of its own, so that another build can take part. */
     public boolean isComparison() {
-        return acceptsService() || this == PEERS || this == APPLICATION || this == EMBEDDED;
+        return acceptsService() || this == PEERS || this == APPLICATION || this == REQUESTS || this == EMBEDDED;
     }
 
     /** Whether its groups run any {@code MeasuredService}. */
@@ -54,6 +55,7 @@ public enum Section {
             case SUMMARY -> comparison.summary();
             case PEERS -> comparison.peers();
             case APPLICATION -> comparison.application();
+            case REQUESTS -> comparison.requests();
             case EMBEDDED -> comparison.embedded();
             case SLOW_LEADER -> comparison.slowLeaders();
             case SIZES -> comparison.sizes();

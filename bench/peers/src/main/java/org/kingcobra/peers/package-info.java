@@ -11,5 +11,8 @@
  *   <li>{@code get} connects a new client, which sends a command and blocks until the reply arrives.
  *   <li>{@code close} stops all clients and replicas.
  * </ul>
+ *
+ * <p>{@link ActiveMqQueue} is the baseline of {@code kingcobra bench --only requests}. Its constructor takes a folder and a port.
+ * Its clients are producers, and {@code getAsLong} counts the consumed items.
  */
 package org.kingcobra.peers;

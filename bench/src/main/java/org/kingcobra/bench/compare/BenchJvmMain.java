@@ -81,6 +81,8 @@ public final class BenchJvmMain {
         Path folder = Files.createTempDirectory("group");
         return switch (spec.kind()) {
             case APPLICATION -> new ApplicationGroup(spec, folder);
+            case MARKET -> new MarketGroup(spec, folder);
+            case ACTIVEMQ -> PeerGroup.activeMq(folder);
             case BFTSMART -> PeerGroup.bftsmart();
             case RATIS -> PeerGroup.raft("RatisGroup", spec, folder);
             case JRAFT -> PeerGroup.raft("JraftGroup", spec, folder);

@@ -72,8 +72,8 @@ public final class ClassPaths {
                 + Files.readString(built.resolve("dependencies.classpath")).strip();
     }
 
-    /** Ratis and SOFAJRaft, without our library. Builds {@code bench/peers} first if its sources have changed. */
-    public static String raft(Consumer<String> notices) {
+    /** Ratis, SOFAJRaft and ActiveMQ, without our library. Builds {@code bench/peers} first if its sources have changed. */
+    public static String peers(Consumer<String> notices) {
         Path module = Stream.iterate(locationOf(ClassPaths.class), Objects::nonNull, Path::getParent)
                 .map(folder -> folder.resolve(PEERS))
                 .filter(folder -> Files.exists(folder.resolve("pom.xml")))

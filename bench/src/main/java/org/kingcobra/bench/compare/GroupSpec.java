@@ -16,18 +16,27 @@ public record GroupSpec(Kind kind, int replicas, boolean isSynced, int linkMilli
         TLS,
         /** As {@link #TLS}, with a typed service and the ledger. */
         APPLICATION,
+        /** As {@link #TLS}, with the ledger and the market. */
+        MARKET,
         /** KingCobra without sockets or files. */
         EMBEDDED,
         /** As {@link #EMBEDDED}, but the links delay the proposals of the first leader. */
         SLOW_LEADER,
         BFTSMART,
         RATIS,
-        JRAFT
+        JRAFT,
+        /** One broker with a persistent queue. */
+        ACTIVEMQ
     }
 
-    /** A group that tolerates one fault, and whose links have no delay. */
+    /** A single broker, or a group that tolerates one fault and whose links have no delay. */
     public static GroupSpec of(Kind kind, boolean isSynced) {
-        return new GroupSpec(kind, kind == Kind.RATIS || kind == Kind.JRAFT ? 3 : 4, isSynced, 0);
+        int replicas = switch (kind) {
+            case ACTIVEMQ -> 1;
+            case RATIS, JRAFT -> 3;
+            default -> 4;
+        };
+        return new GroupSpec(kind, replicas, isSynced, 0);
     }
 
     String encode() {

@@ -72,7 +72,7 @@ final class KingCobraGroup implements MeasuredGroup {
                 ClosedLoop loop = closedLoop(clients);
                 yield nanos -> crashLeader(group, loop);
             }
-            case TYPED_TRANSFERS, TYPED_QUERIES, PAYMENTS ->
+            case TYPED_TRANSFERS, TYPED_QUERIES, PAYMENTS, PAID_REQUESTS, ITEMS ->
                 throw new IllegalArgumentException("expected the group of an application for " + traffic);
             case PIPELINED -> pipelined(clients);
         };

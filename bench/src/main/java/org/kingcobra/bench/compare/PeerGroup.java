@@ -4,15 +4,18 @@ import com.google.common.base.Throwables;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.ClosedLoop;
+import org.kingcobra.bench.measure.ItemLoad;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.peer.BareGroup;
 import org.kingcobra.bench.peer.LoopbackPorts;
 
-/** A group of another library, which replicates a {@link ValueTable}. */
+/** A group of another library, which replicates a {@link ValueTable}, or a broker with one queue. */
 final class PeerGroup implements MeasuredGroup {
     private final Supplier<UnaryOperator<byte[]>> connect;
     private final AutoCloseable group;
@@ -42,9 +45,27 @@ final class PeerGroup implements MeasuredGroup {
         }
     }
 
+    /** Starts the broker of {@code bench/peers}. */
+    @SuppressWarnings("unchecked")
+    static PeerGroup activeMq(Path folder) {
+        try {
+            Object broker = Class.forName("org.kingcobra.peers.ActiveMqQueue")
+                    .getConstructor(Path.class, int.class)
+                    .newInstance(folder, LoopbackPorts.free(1).get(0));
+            return new PeerGroup((Supplier<UnaryOperator<byte[]>>) broker, (AutoCloseable) broker);
+        } catch (ReflectiveOperationException e) {
+            throw new LoadFailedException("ActiveMQ did not start: " + Throwables.getRootCause(e), e);
+        }
+    }
+
     @Override
     public Load load(Traffic traffic, int clients) {
-        if (traffic != Traffic.CLOSED) {
+        if (traffic == Traffic.ITEMS && group instanceof LongSupplier consumed) {
+            List<UnaryOperator<byte[]>> producers =
+                    Stream.generate(connect).limit(clients).toList();
+            byte[] item = new byte[ItemLoad.ITEM_BYTES];
+            return new ItemLoad(clients, producer -> producers.get(producer).apply(item), consumed);
+        } else if (traffic != Traffic.CLOSED) {
             throw new LoadFailedException("expected a closed loop for a peer, got " + traffic);
         }
         while (operations.size() < clients) {

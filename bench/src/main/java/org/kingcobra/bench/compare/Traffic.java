@@ -1,6 +1,6 @@
 package org.kingcobra.bench.compare;
 
-/** The load that the clients of a group send during one window. The peers support only {@link #CLOSED}. */
+/** The load that the clients of a group send during one window. The replicated peers support only {@link #CLOSED}. */
 public enum Traffic {
     /** Each client waits for its answer before it sends again. */
     CLOSED,
@@ -15,5 +15,9 @@ public enum Traffic {
     /** As {@link #TYPED_TRANSFERS}, but each call reads one entry. */
     TYPED_QUERIES,
     /** As {@link #TYPED_TRANSFERS}, but each call pays an amount in coins. */
-    PAYMENTS
+    PAYMENTS,
+    /** Waiting threads share one client, and each buys a reply from a seller on the market. */
+    PAID_REQUESTS,
+    /** Waiting threads share one client, and send items through a queue. */
+    ITEMS
 }

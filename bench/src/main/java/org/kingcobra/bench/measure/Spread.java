@@ -31,6 +31,18 @@ public record Spread(double median, double min, double max) {
                 .toArray());
     }
 
+    /** As {@link #ofRatios}, of the CPU time for one operation. */
+    public static Spread ofCpuRatios(List<Window> ours, List<Window> peers) {
+        return of(IntStream.range(0, ours.size())
+                .mapToDouble(round -> cpuNanosEach(ours.get(round)) / cpuNanosEach(peers.get(round)))
+                .toArray());
+    }
+
+    /** The clock of a process may not tick within a very short window. */
+    private static double cpuNanosEach(Window window) {
+        return Math.max(1, window.cpu().nanos()) / (double) window.operations();
+    }
+
     /** As {@link #ofRatios}, of a percentile of the latency; empty unless every window has latencies. */
     public static Optional<Spread> ofLatencyRatios(List<Window> ours, List<Window> peers, double percentile) {
         if (Stream.concat(ours.stream(), peers.stream())

@@ -26,6 +26,13 @@ class SpreadTest {
     }
 
     @Test
+    void cpuRatiosAreOfOneOperationEach() {
+        List<Window> ours = List.of(Windows.of(10, 1).withCpu(new CpuTime(600, 0)));
+        List<Window> peers = List.of(Windows.of(20, 1).withCpu(new CpuTime(400, 0)));
+        assertEquals(new Spread(3, 3, 3), Spread.ofCpuRatios(ours, peers));
+    }
+
+    @Test
     void windowsWithoutANeighborHaveNoRatio() {
         List<Window> two = List.of(Windows.of(1, 1), Windows.of(1, 1));
         assertThrows(IllegalArgumentException.class, () -> Spread.ofRatios(two, two.subList(0, 1)));

@@ -75,7 +75,7 @@ public final class BenchCommand extends Subcommand {
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description = "run only these benchmarks or suites: summary, application, peers, sizes, embedded,"
+            description = "run only these benchmarks or suites: summary, application, requests, peers, sizes, embedded,"
                     + " slow-leader, payments, fuse, tls, async (default: summary)")
     private List<String> only = List.of();
 
@@ -203,7 +203,7 @@ public final class BenchCommand extends Subcommand {
                 "--payload with the parts summary, sizes, slow-leader, tls and async only");
         expect(
                 against == null || parts.stream().anyMatch(Section::isComparison),
-                "--against with one of the parts summary, application, peers, embedded, slow-leader and sizes");
+                "--against with one of the parts summary, application, requests, peers, embedded, slow-leader and sizes");
         expect(
                 engine.equals("smart") || parts.stream().noneMatch(Section::isComparison),
                 "--engine smart for the parts that run in JVMs of their own");

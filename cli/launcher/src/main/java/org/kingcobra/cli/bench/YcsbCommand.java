@@ -130,7 +130,7 @@ final class YcsbCommand extends Subcommand {
         ProgressPrinter progress = new ProgressPrinter(err());
         Machine machine = Machine.here(); // before our own load
         WindowPlan plan = new WindowPlan(windows, windowMillis, 0);
-        try (BenchJvm peer = raft ? start(JRAFT, ClassPaths.raft(this::warn)) : null;
+        try (BenchJvm peer = raft ? start(JRAFT, ClassPaths.peers(this::warn)) : null;
                 BenchJvm ours = start(KINGCOBRA, ClassPaths.own())) {
             List<BenchRow> rows = new ArrayList<>();
             for (YcsbWorkload workload : selection()) {

@@ -50,6 +50,19 @@ class ComparisonIT {
     }
 
     @Test
+    void aPaidRequestIsMeasuredInPaymentsAndAQueueByItsItems() {
+        bench(ExitCode.OK, "--only=kingcobra-market-pay,kingcobra-market-request,kingcobra-items");
+        expectOutput("against kingcobra-market-pay ", "CPU time of a paid request, median ", "  kingcobra-items ");
+    }
+
+    @Test
+    @Tag("nightly") // It builds bench/peers, which downloads ActiveMQ.
+    void aQueueIsComparedWithActiveMq() {
+        bench(ExitCode.OK, "--only=requests");
+        expectOutput("  activemq-items ", "queue items over ActiveMQ's, median ");
+    }
+
+    @Test
     @Tag("nightly") // It builds bench/peers, which downloads Ratis and SOFAJRaft.
     void everyPeerIsComparedWithAndWithoutFsync() {
         bench(ExitCode.OK, "--only=peers", "--json");
