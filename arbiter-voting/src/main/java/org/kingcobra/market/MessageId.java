@@ -2,7 +2,7 @@ package org.kingcobra.market;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.util.Locale;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -114,6 +114,8 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%08x-%012x-%011x", node, bootEpochMillis, counter);
+        // Each order has this text in its escrow, and String.format is slow.
+        HexFormat hex = HexFormat.of();
+        return hex.toHexDigits(node) + "-" + hex.toHexDigits(bootEpochMillis, 12) + "-" + hex.toHexDigits(counter, 11);
     }
 }
