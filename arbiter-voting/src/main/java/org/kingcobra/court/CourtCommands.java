@@ -352,6 +352,7 @@ public final class CourtCommands {
 
     /**
      * Asks for at most {@link CourtLimits#LISTED_CASES} open cases, oldest first: all that the reader may see, or those that wait for one key.
+     * A case with more than {@link CourtLimits#EVIDENCE_BYTES} of evidence has a page of its own, so only an empty page ends the list.
      *
      * @param awaiting the client whose turn it is, which only it and its party may name; empty for all cases
      * @param afterNumber 0, or the number of the last case of the previous page
@@ -395,6 +396,7 @@ public final class CourtCommands {
 
     /**
      * Asks for at most {@link CourtLimits#LISTED_CASES} verdicts of cases that the reader may see, highest number first.
+     * Only an empty page ends the list, as for {@link ListCases}.
      *
      * @param beforeNumber {@link Long#MAX_VALUE}, or the number of the last verdict of the previous page
      */

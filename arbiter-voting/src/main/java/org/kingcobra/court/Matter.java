@@ -65,6 +65,10 @@ public record Matter(
         return new Matter(offense, claimant, accused, subject, type, request, reply, shown);
     }
 
+    Matter withEvidence(ByteString order, Optional<ByteString> goods) {
+        return new Matter(offense, claimant, accused, subject, type, order, goods, money);
+    }
+
     List<ClientId> sides() {
         return List.of(claimant, accused);
     }

@@ -182,17 +182,7 @@ final class MoneyTrails {
     /** The view of a reader that may read the verdict of a case. */
     Verdict shownTo(Requester reader, Verdict verdict) {
         Verdict.Decision stored = (Verdict.Decision) verdict.ground();
-        Verdict.Decision shown = new Verdict.Decision(
-                shownTo(reader, verdict.number(), stored.matter(), stored.panels()),
-                stored.request(),
-                stored.outcome(),
-                stored.lot(),
-                stored.panels(),
-                stored.assumptions(),
-                stored.claimantPercent(),
-                stored.reason());
-        return new Verdict(
-                verdict.number(), verdict.at(), verdict.accused(), verdict.offense(), verdict.victim(), shown);
+        return verdict.withMatter(shownTo(reader, verdict.number(), stored.matter(), stored.panels()));
     }
 
     private Matter shownTo(Requester reader, long number, Matter matter, List<Panel> panels) {

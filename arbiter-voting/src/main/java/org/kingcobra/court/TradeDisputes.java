@@ -15,9 +15,17 @@ final class TradeDisputes {
     private final TradeSamples samples;
     private final TrackRecords records;
     private final Fees fees;
+    private final LargeEvidence evidence;
     private final ServiceMap<Long, Trade> trades;
 
-    TradeDisputes(Definition service, DisputeWindows windows, TradeSamples samples, TrackRecords records, Fees fees) {
+    TradeDisputes(
+            Definition service,
+            DisputeWindows windows,
+            TradeSamples samples,
+            TrackRecords records,
+            Fees fees,
+            LargeEvidence evidence) {
+        this.evidence = evidence;
         this.windows = windows;
         this.samples = samples;
         this.records = records;
@@ -45,13 +53,18 @@ final class TradeDisputes {
     boolean isFreeOrRepeated(CourtCase open, Invocation call) {
         return open.panels().isEmpty()
                 && trades.get(open.number())
-                        .filter(trade -> !samples.addCase(open.matter(), trade.price(), /* isLost= */ false, call))
+                        .filter(trade -> !samples.addCase(matterOf(open), trade.price(), /* isLost= */ false, call))
                         .isPresent();
+    }
+
+    /** The samples tell orders apart by their bytes. */
+    private Matter matterOf(CourtCase open) {
+        return evidence.restore(open.number(), open.matter());
     }
 
     void settle(CourtCase open, Ending ending, Invocation call) {
         Outcome outcome = ending.countsAs();
-        Matter matter = open.matter();
+        Matter matter = matterOf(open);
         Trade trade = trades.remove(open.number()).orElseThrow();
         fees.settle(open, outcome, windows.settle(trade, matter, Optional.of(ending), call), call);
         samples.addCase(matter, trade.price(), outcome.isForClaimant(), call);

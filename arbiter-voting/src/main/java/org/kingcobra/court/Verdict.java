@@ -156,6 +156,21 @@ public record Verdict(
         }
     }
 
+    /** The same verdict of a case, with another view of its matter. */
+    Verdict withMatter(Matter shown) {
+        Decision stored = (Decision) ground;
+        Decision decision = new Decision(
+                shown,
+                stored.request(),
+                stored.outcome(),
+                stored.lot(),
+                stored.panels(),
+                stored.assumptions(),
+                stored.claimantPercent(),
+                stored.reason());
+        return new Verdict(number, at, accused, offense, victim, decision);
+    }
+
     /**
      * The strength of the evidence, which follows from the {@link #ground}.
      *

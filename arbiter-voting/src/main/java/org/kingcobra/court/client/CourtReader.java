@@ -29,6 +29,9 @@ import org.kingcobra.court.Verdict;
  * method waits, and throws as {@link Client#call} does.
  */
 public final class CourtReader {
+    /** A case with large evidence has a page of its own. */
+    private static final int CASES_MIN = 1;
+
     private final Client client;
 
     /** Uses a client, and does not close it. */
@@ -45,7 +48,7 @@ public final class CourtReader {
     /** The oldest open cases. */
     public List<CourtCase> openCases(int most) {
         return pages(
-                CourtLimits.LISTED_CASES,
+                CASES_MIN,
                 most,
                 last -> new ListCases(
                         Optional.empty(), last.map(CourtCase::number).orElse(0L)));
@@ -62,7 +65,7 @@ public final class CourtReader {
     /** The verdicts of the newest cases, newest first. */
     public List<Verdict> decisions(int most) {
         return pages(
-                CourtLimits.LISTED_CASES,
+                CASES_MIN,
                 most,
                 last -> new ListDecisions(last.map(Verdict::number).orElse(Long.MAX_VALUE)));
     }
@@ -87,13 +90,14 @@ public final class CourtReader {
         return sellersByBuyer;
     }
 
+    /** @param pageSize a shorter page ends the list */
     private <T> List<T> pages(int pageSize, int most, Function<Optional<T>, Query<List<T>>> pageAfter) {
         List<T> all = new ArrayList<>();
         List<T> page;
         do {
             page = client.call(pageAfter.apply(Optional.ofNullable(Iterables.getLast(all, null))));
             all.addAll(page);
-        } while (page.size() == pageSize && all.size() < most);
+        } while (page.size() >= pageSize && all.size() < most);
         return List.copyOf(all.subList(0, Math.min(most, all.size())));
     }
 }
