@@ -15,6 +15,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.Since;
 import org.kingcobra.market.MarketEvents.TopicMessage;
 
 /**
@@ -25,11 +26,25 @@ import org.kingcobra.market.MarketEvents.TopicMessage;
 public final class MarketCommands {
     private MarketCommands() {}
 
-    /** Defines a type. With a schema, it takes only offers and orders that name the same schema. */
-    public record DefineType(TypeId type, String name, Optional<Digest> schema, TypeTerms terms)
-            implements Command<Done> {
+    /**
+     * Defines a type. It takes only offers and orders that name the same schema and the same size limits.
+     *
+     * @param sizes if empty, {@link SizeLimits#DEFAULT}
+     */
+    public record DefineType(
+            TypeId type,
+            String name,
+            Optional<Digest> schema,
+            TypeTerms terms,
+            @Since(2) Optional<SizeLimits> sizes) implements Command<Done> {
         public DefineType {
             MarketArguments.name("type", name);
+            sizes = SizeLimits.unlessDefault(sizes);
+        }
+
+        /** Defines a type with the default size limits. */
+        public DefineType(TypeId type, String name, Optional<Digest> schema, TypeTerms terms) {
+            this(type, name, schema, terms, Optional.empty());
         }
 
         /** Defines a type with {@link TypeTerms#NONE}. */
@@ -52,6 +67,7 @@ public final class MarketCommands {
      *     {@link OrderTerms#DEFAULT_WARRANTY_PERCENT}. A type without a dispute window has no warranty
      * @param lossMax the most that the provider is ready to lose in this type from now on. The market refuses each sale
      *     whose warranty could take it beyond that
+     * @param sizes the size limits of the type, which the provider accepts; if empty, {@link SizeLimits#DEFAULT}
      */
     public record RegisterOffer(
             TypeId type,
@@ -60,7 +76,8 @@ public final class MarketCommands {
             long timeFrameMicros,
             Optional<Digest> schema,
             Optional<Integer> warrantyPercent,
-            Optional<Long> lossMax)
+            Optional<Long> lossMax,
+            @Since(2) Optional<SizeLimits> sizes)
             implements Command<Done> {
         public RegisterOffer {
             MarketArguments.name("service", name);
@@ -68,11 +85,30 @@ public final class MarketCommands {
             MarketArguments.timeFrame(timeFrameMicros);
             warrantyPercent.ifPresent(MarketArguments::warranty);
             lossMax.ifPresent(MarketArguments::loss);
+            sizes = SizeLimits.unlessDefault(sizes);
+        }
+
+        /** Offers a type with the default size limits. */
+        public RegisterOffer(
+                TypeId type,
+                String name,
+                long price,
+                long timeFrameMicros,
+                Optional<Digest> schema,
+                Optional<Integer> warrantyPercent,
+                Optional<Long> lossMax) {
+            this(type, name, price, timeFrameMicros, schema, warrantyPercent, lossMax, Optional.empty());
         }
 
         /** Offers with the default warranty, and without a limit on the loss. */
         public RegisterOffer(TypeId type, String name, long price, long timeFrameMicros, Optional<Digest> schema) {
             this(type, name, price, timeFrameMicros, schema, Optional.empty(), Optional.empty());
+        }
+
+        /** The same offer for a type with these size limits. */
+        public RegisterOffer withSizes(SizeLimits limits) {
+            return new RegisterOffer(
+                    type, name, price, timeFrameMicros, schema, warrantyPercent, lossMax, Optional.of(limits));
         }
     }
 
@@ -116,7 +152,7 @@ public final class MarketCommands {
             implements Command<Trade> {
         public Buy {
             MarketArguments.price(priceMax);
-            MarketArguments.body(ByteString.copyFromUtf8(text));
+            MarketArguments.orderOrGoods(ByteString.copyFromUtf8(text));
             timeFrame.map(TimeUnit.MICROSECONDS::convert).ifPresent(MarketArguments::timeFrame);
         }
 
@@ -139,7 +175,7 @@ public final class MarketCommands {
     /** As {@link ReplyToRequest}, with text, at the agreed price. */
     public record Deliver(RequestId request, String text) implements Command<Trade> {
         public Deliver {
-            MarketArguments.body(ByteString.copyFromUtf8(text));
+            MarketArguments.orderOrGoods(ByteString.copyFromUtf8(text));
         }
     }
 
@@ -169,7 +205,7 @@ public final class MarketCommands {
     public record ReplyToRequest(RequestId request, long charge, ByteString goods) implements Command<ServiceRequest> {
         public ReplyToRequest {
             MarketArguments.price(charge);
-            MarketArguments.body(goods);
+            MarketArguments.orderOrGoods(goods);
         }
     }
 
@@ -349,10 +385,26 @@ public final class MarketCommands {
      * A kind of service, defined once.
      *
      * @param schema the digest of the schema of its orders and goods; empty if they are free-form bytes
+     * @param sizes empty for {@link SizeLimits#DEFAULT}
      */
-    public record RequestType(String name, ClientId definer, Optional<Digest> schema, TypeTerms terms) {
+    public record RequestType(
+            String name,
+            ClientId definer,
+            Optional<Digest> schema,
+            TypeTerms terms,
+            @Since(2) Optional<SizeLimits> sizes) {
         public RequestType {
             MarketArguments.name("type", name);
+        }
+
+        /** A type with the default size limits. */
+        public RequestType(String name, ClientId definer, Optional<Digest> schema, TypeTerms terms) {
+            this(name, definer, schema, terms, Optional.empty());
+        }
+
+        /** The size limits that apply to the type. */
+        public SizeLimits sizeLimits() {
+            return sizes.orElse(SizeLimits.DEFAULT);
         }
     }
 

@@ -21,6 +21,9 @@ enum MarketReason implements Reason {
     TYPE_RECORDS_DIFFER("use the records with which {0} was defined, or another type number"),
     MAY_NOT_TRADE("client {0} may not trade"),
     TYPE_TERMS_DIFFER("the type's terms differ from those of the order: look it up again"),
+    SIZE_LIMITS_DIFFER(
+            "the type allows orders of {0} bytes and goods of {1} bytes: name these size limits, or choose another type"),
+    SIZE_LIMIT("the type allows at most {0} bytes"),
     OFFERED_WARRANTY("the offer has a warranty of {0}: ask for less, or choose another seller"),
     NO_MATCHING_SELLER("no other seller in good standing offers it on these terms: look at the offers"),
     WARRANTY_NOT_LOCKED(

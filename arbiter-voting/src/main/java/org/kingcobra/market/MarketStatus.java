@@ -29,6 +29,8 @@ public enum MarketStatus {
     SCHEMA_MISMATCH,
     /** The offer is above the highest price that the type allows. */
     PRICE_ABOVE_THE_LIMIT,
+    /** The order exceeds the {@link SizeLimits} of its type. */
+    ORDER_TOO_LARGE,
     /** The chosen provider does not offer this type. If the order names none, no provider matches it. */
     NOT_OFFERED,
     /** The provider is under a sentence, is leaving, has no full bond, or is revoked, or its party is suspended. */
@@ -38,7 +40,7 @@ public enum MarketStatus {
     PRICE_IS_NOT_THE_QUOTE,
     /** The buyer allows less time than the provider's offer takes. */
     TIME_FRAME_TOO_SHORT,
-    /** The type has other terms than the order has signed, or the offer has a smaller warranty. */
+    /** The type has other terms or {@link SizeLimits} than the order or offer names, or the offer has a smaller warranty. */
     TERMS_NOT_MET,
     /**
      * The seller cannot lock the warranty now: it lacks the money, is at its limit on the loss, or this buyer holds its
@@ -56,6 +58,8 @@ public enum MarketStatus {
     CHARGE_ABOVE_THE_PRICE_AGREED,
     /** The charge is less than the agreed price. Nothing is paid, and the request stays open. */
     CHARGE_BELOW_THE_PRICE_AGREED,
+    /** The goods exceed the {@link SizeLimits} of the order. Nothing is paid, and the request stays open. */
+    GOODS_TOO_LARGE,
 
     TOPIC_UNKNOWN,
     TOPIC_ALREADY_EXISTS,

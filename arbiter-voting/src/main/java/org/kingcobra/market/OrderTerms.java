@@ -4,6 +4,7 @@ import com.google.common.math.LongMath;
 import java.math.RoundingMode;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.Since;
 
 /**
  * The conditions that a buyer attaches to an order. The market refuses the order unless all of them can be met.
@@ -12,8 +13,13 @@ import org.kingcobra.bft.model.Digest;
  * @param typeTerms the terms that the buyer expects of the type; if empty, those with which the type is defined
  * @param warrantyPercent the least warranty, in percent of the price, up to 1,000. If empty, it is
  *     {@value #DEFAULT_WARRANTY_PERCENT} for a type with a dispute window. Other types have no warranty
+ * @param sizes the size limits of the type, which the buyer accepts; if empty, {@link SizeLimits#DEFAULT}
  */
-public record OrderTerms(Optional<Digest> schema, Optional<TypeTerms> typeTerms, Optional<Integer> warrantyPercent) {
+public record OrderTerms(
+        Optional<Digest> schema,
+        Optional<TypeTerms> typeTerms,
+        Optional<Integer> warrantyPercent,
+        @Since(2) Optional<SizeLimits> sizes) {
     /** Offers give a warranty of twice the price, and orders ask for it, unless they name another. */
     public static final int DEFAULT_WARRANTY_PERCENT = 200;
 
@@ -22,6 +28,12 @@ public record OrderTerms(Optional<Digest> schema, Optional<TypeTerms> typeTerms,
 
     public OrderTerms {
         warrantyPercent.ifPresent(MarketArguments::warranty);
+        sizes = SizeLimits.unlessDefault(sizes);
+    }
+
+    /** Terms for a type with the default size limits. */
+    public OrderTerms(Optional<Digest> schema, Optional<TypeTerms> typeTerms, Optional<Integer> warrantyPercent) {
+        this(schema, typeTerms, warrantyPercent, Optional.empty());
     }
 
     /** Expects these terms of a type without a schema, and the default warranty. */
@@ -31,7 +43,12 @@ public record OrderTerms(Optional<Digest> schema, Optional<TypeTerms> typeTerms,
 
     /** The same terms with another least warranty. */
     public OrderTerms withWarrantyPercent(int percent) {
-        return new OrderTerms(schema, typeTerms, Optional.of(percent));
+        return new OrderTerms(schema, typeTerms, Optional.of(percent), sizes);
+    }
+
+    /** The same terms for a type with these size limits. */
+    public OrderTerms withSizes(SizeLimits limits) {
+        return new OrderTerms(schema, typeTerms, warrantyPercent, Optional.of(limits));
     }
 
     boolean allowsWarranty(ServiceOffer offer, TypeTerms type) {

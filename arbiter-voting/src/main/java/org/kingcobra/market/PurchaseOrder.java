@@ -32,17 +32,22 @@ public record PurchaseOrder(
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if the price, the body or the time frame is outside the {@link MarketLimits}
+     * @throws IllegalArgumentException if the price or the time frame is outside the {@link MarketLimits}, or the body
+     *     exceeds {@link SizeLimits#BYTES_MAX}
      */
     public PurchaseOrder {
         MarketArguments.price(price);
-        MarketArguments.body(body);
+        MarketArguments.orderOrGoods(body);
         coins = List.copyOf(coins);
         MarketArguments.timeFrame(timeFrameMicros);
     }
 
     OrderTerms signed() {
         return terms.orElse(OrderTerms.DEFAULT);
+    }
+
+    PurchaseOrder withBody(ByteString other) {
+        return new PurchaseOrder(message, type, provider, price, coins, timeFrameMicros, other, terms);
     }
 
     boolean allowsPrice(long quote) {

@@ -22,7 +22,7 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
      *     one
      */
     public ServiceRequest {
-        MarketArguments.body(body);
+        MarketArguments.orderOrGoods(body);
         // Request and reply must have equal value. Any difference would be corruption or inflation.
         checkArgument(
                 settlement.state() != RequestState.REPLIED || settlement.priceCharged() == terms.price(),
@@ -129,7 +129,7 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
          */
         public Settlement {
             MarketArguments.price(priceCharged);
-            MarketArguments.body(reply);
+            MarketArguments.orderOrGoods(reply);
             checkArgument(
                     state == RequestState.REPLIED
                             || (priceCharged == 0 && (reply.isEmpty() || state == RequestState.DECLINED)),

@@ -50,11 +50,29 @@ class GoldenCommandsTest {
 
     @Test
     void everyExampleIsUnderstood() {
+        assertUnderstood(commands);
+    }
+
+    /** Their types have gained fields since, so they have other hashes today. */
+    @Test
+    void theTradeCommandsOfRelease1AreUnderstood() throws IOException {
+        Map<String, ByteString> released = Resources.readLines(
+                        Resources.getResource(GoldenCommandsTest.class, "trade-commands-1.txt"), StandardCharsets.UTF_8)
+                .stream()
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(words -> words[0], words -> ByteString.fromHex(words[1])));
+        assertFalse(released.isEmpty());
+        assertUnderstood(released);
+    }
+
+    private static void assertUnderstood(Map<String, ByteString> examples) {
         MarketBench bench = MarketBench.withSally();
-        commands.forEach((name, command) -> {
+        examples.forEach((name, command) -> {
             Reply reply = bench.harness.execute(MarketBench.BORIS, NamedRequest.TAG, command);
             assertFalse(
-                    reply.is(CoreStatus.MALFORMED_COMMAND) || reply.is(CoreStatus.UNKNOWN_REQUEST),
+                    reply.is(CoreStatus.MALFORMED_COMMAND)
+                            || reply.is(CoreStatus.UNKNOWN_REQUEST)
+                            || reply.is(CoreStatus.TYPES_DIFFER),
                     () -> name + ": " + reply.text());
         });
     }
