@@ -3,6 +3,7 @@ package org.kingcobra.market;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.market.MarketBench.BELLA;
 import static org.kingcobra.market.MarketBench.HOUR;
@@ -13,17 +14,30 @@ import static org.kingcobra.market.MarketBench.bytes;
 import static org.kingcobra.market.MarketBench.coins;
 import static org.kingcobra.market.MarketBench.done;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.events.EventPosition;
+import org.kingcobra.bft.events.PositionLostException;
+import org.kingcobra.bft.internal.runtime.ForwardingClient;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.market.MarketCommands.ListOpenRequests;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
@@ -205,6 +219,134 @@ class TypedMarketTest {
         assertFalse(waiting.isDone());
         client.close();
         assertTrue(waiting.isCompletedExceptionally());
+    }
+
+    /** A client that counts its open subscriptions, and can lose their events. */
+    private static final class Listening extends ForwardingClient {
+        private final List<Consumer<RuntimeException>> open = new ArrayList<>();
+        private boolean isDeaf;
+
+        Listening(Client client) {
+            super(client);
+        }
+
+        @Override
+        public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
+            Subscription events = super.on(type, subject, event -> {
+                if (!isDeaf) {
+                    listener.accept(event);
+                }
+            });
+            return new Subscription() {
+                @Override
+                public void onFailure(Consumer<RuntimeException> callback) {
+                    open.add(callback);
+                }
+
+                @Override
+                public void close() {
+                    open.remove(0);
+                    events.close();
+                }
+            };
+        }
+
+        record Ring() implements Command<Done> {}
+
+        record Rung() {}
+
+        private static Done declareBell(Definition service) {
+            service.event(Rung.class);
+            service.retainEvents(1, 1 << 20);
+            service.action(Ring.class, (ring, call) -> call.publish(new Rung()));
+            return Done.DONE;
+        }
+
+        /** Only a follower creates the exception, so this takes it from a service that retains one event. */
+        void lose(PositionLostException.Reason reason) {
+            Client other = ServiceHarness.with(Services.mount("bell", Listening::declareBell))
+                    .client("ringer");
+            other.call(new Ring());
+            other.call(new Ring());
+            EventFollower<Rung> follower = EventFollower.of(other, "bell", Rung.class);
+            follower.seek(
+                    reason == PositionLostException.Reason.BEYOND_RETENTION
+                            ? EventPosition.START
+                            : new EventPosition(9, 9));
+            PositionLostException lost = assertThrows(PositionLostException.class, follower::next);
+            List.copyOf(open).forEach(callback -> callback.accept(lost));
+        }
+
+        @Override
+        public CompletableFuture<Reply> submit(int service, ByteString payload) {
+            return delegate.submit(service, payload);
+        }
+
+        @Override
+        public Reply execute(int service, ByteString payload) {
+            return delegate.execute(service, payload);
+        }
+
+        @Override
+        public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+            return delegate.submitRead(service, query);
+        }
+    }
+
+    @Test
+    void waitingOrdersShareOneSubscriptionAndEachGetsItsOwnGoods() {
+        offerOnly();
+        Listening client = new Listening(bench.harness.client(BELLA));
+        TypedMarket shared = market(client);
+        var first = shared.buy(WEATHER, CHENNAI, 30);
+        var second = shared.buy(WEATHER, new City("Oslo"), 30);
+        assertTrue(now(shared.buy(WEATHER, CHENNAI, 29)).is(MarketStatus.NOT_OFFERED));
+        assertEquals(1, client.open.size());
+        serve(seller, 30, city -> new Forecast(city.name(), 31));
+        assertEquals(HOT, now(first).orThrow());
+        assertEquals("Oslo", now(second).orThrow().city());
+        assertEquals(0, client.open.size());
+        assertEquals(HOT, now(shared.buy(WEATHER, CHENNAI, 30)).orThrow());
+    }
+
+    @Test
+    void aBuyerLooksUpAReplyWhoseEventIsNoLongerRetained() {
+        offerOnly();
+        Listening client = new Listening(bench.harness.client(BELLA));
+        client.isDeaf = true;
+        var waiting = market(client).buy(WEATHER, CHENNAI, 30);
+        client.lose(PositionLostException.Reason.BEYOND_RETENTION);
+        serve(seller, 30, city -> HOT);
+        assertFalse(waiting.isDone());
+        client.lose(PositionLostException.Reason.BEYOND_RETENTION);
+        assertEquals(HOT, now(waiting).orThrow());
+    }
+
+    /** A recovery may have lost the order too, and then no event would ever come. */
+    @Test
+    void aPurchaseFailsWhenTheGroupHasAnotherHistory() {
+        offerOnly();
+        Listening client = new Listening(bench.harness.client(BELLA));
+        var waiting = market(client).buy(WEATHER, CHENNAI, 30);
+        client.lose(PositionLostException.Reason.OTHER_HISTORY);
+        assertTrue(waiting.isCompletedExceptionally());
+    }
+
+    @Test
+    void aLargeTypeCarriesItsOrdersAndGoodsAlsoToASellerThatStartsLate() {
+        var large = WEATHER.withSizes(SizeLimits.BYTES_MAX, SizeLimits.BYTES_MAX);
+        City city = new City("x".repeat(SizeLimits.BYTES_MAX - 16));
+        done(seller.define(large));
+        bench.refused(MarketStatus.TYPE_ALREADY_DEFINED, () -> seller.define(WEATHER));
+        bench.client(SALLY)
+                .call(new RegisterOffer(large.type(), "weather", 1, HOUR, Optional.of(large.digest()))
+                        .withSizes(new SizeLimits(SizeLimits.BYTES_MAX, SizeLimits.BYTES_MAX)));
+        var waiting = Stream.generate(() -> buyer.buy(large, city, 1)).limit(17).toList();
+        done(seller.serve(large, 1, Duration.ofHours(1), order -> new Forecast(order.name(), 31)));
+        waiting.forEach(goods -> assertEquals(city.name(), now(goods).orThrow().city()));
+        assertEquals(city.name(), now(buyer.buy(large, city, 1)).orThrow().city());
+        bench.refused(MarketStatus.TERMS_NOT_MET, () -> buyer.buy(WEATHER, CHENNAI, 1));
+        assertThrows(IllegalArgumentException.class, () -> buyer.buy(WEATHER, city, 1));
     }
 
     /** The buyer's own clock is decades ahead of agreed time here. */

@@ -12,13 +12,13 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.market.MarketCommands.DefineType;
-import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.SizeLimits;
 import org.kingcobra.market.TypeId;
 import org.kingcobra.market.TypeTerms;
 
 /**
  * A request type whose orders and goods are records, or other types that {@link RecordCodec} takes. Buyers and sellers
- * share it as a constant. An encoded order or delivery has at most {@link MarketLimits#BODY_BYTES} bytes.
+ * share it as a constant. An encoded order or delivery has at most 4 KiB, unless {@link #withSizes} allows more.
  *
  * @param <O> the order
  * @param <G> the goods
@@ -28,13 +28,10 @@ public final class RequestSchema<O, G> {
     private final RecordCodec<O> orders;
     private final RecordCodec<G> goods;
 
-    private RequestSchema(TypeId type, String name, TypeTerms terms, RecordCodec<O> orders, RecordCodec<G> goods) {
+    private RequestSchema(DefineType definition, RecordCodec<O> orders, RecordCodec<G> goods) {
+        this.definition = definition;
         this.orders = orders;
         this.goods = goods;
-        Digest digest = Digest.of(orders.fingerprint(RecordCodec.NEWEST)
-                .bytes()
-                .concat(goods.fingerprint(RecordCodec.NEWEST).bytes()));
-        definition = new DefineType(type, name, Optional.of(digest), terms);
     }
 
     /**
@@ -43,8 +40,14 @@ public final class RequestSchema<O, G> {
      * @throws IllegalArgumentException if the number or name is invalid, or a class cannot be encoded
      */
     public static <O, G> RequestSchema<O, G> of(int typeNumber, String name, Class<O> order, Class<G> goods) {
+        RecordCodec<O> orderCodec = RecordCodec.of(order);
+        RecordCodec<G> goodsCodec = RecordCodec.of(goods);
+        Digest digest = Digest.of(orderCodec
+                .fingerprint(RecordCodec.NEWEST)
+                .bytes()
+                .concat(goodsCodec.fingerprint(RecordCodec.NEWEST).bytes()));
         return new RequestSchema<>(
-                new TypeId(typeNumber), name, TypeTerms.NONE, RecordCodec.of(order), RecordCodec.of(goods));
+                new DefineType(new TypeId(typeNumber), name, Optional.of(digest)), orderCodec, goodsCodec);
     }
 
     /** The same type, whose price stays in escrow for at most 7 days after a reply, so that the buyer can dispute it. */
@@ -54,7 +57,20 @@ public final class RequestSchema<O, G> {
 
     /** The same type on other terms. */
     public RequestSchema<O, G> with(TypeTerms terms) {
-        return new RequestSchema<>(type(), name(), terms, orders, goods);
+        return new RequestSchema<>(
+                new DefineType(type(), name(), definition.schema(), terms, definition.sizes()), orders, goods);
+    }
+
+    /**
+     * The same type with other limits on the encoded size of its orders and goods. Each open order reserves room for the
+     * largest goods in its buyer's storage quota, so choose no more than the type needs.
+     *
+     * @throws IllegalArgumentException unless both are from 1 KiB to 256 KiB
+     */
+    public RequestSchema<O, G> withSizes(int orderBytes, int goodsBytes) {
+        Optional<SizeLimits> sizes = Optional.of(new SizeLimits(orderBytes, goodsBytes));
+        return new RequestSchema<>(
+                new DefineType(type(), name(), definition.schema(), definition.terms(), sizes), orders, goods);
     }
 
     /**
@@ -101,14 +117,15 @@ public final class RequestSchema<O, G> {
         return goods;
     }
 
-    /** @throws IllegalArgumentException if the value cannot be encoded, or is too large */
-    <T> ByteString encode(RecordCodec<T> codec, T value) {
-        ByteString bytes = codec.encode(value);
+    /** @throws IllegalArgumentException if the order cannot be encoded, or is too large */
+    ByteString encode(O order) {
+        ByteString bytes = orders.encode(order);
+        int most = definition.sizes().orElse(SizeLimits.DEFAULT).orderBytes();
         checkArgument(
-                bytes.size() <= MarketLimits.BODY_BYTES,
+                bytes.size() <= most,
                 "expected a %s of at most %s bytes for %s, got %s",
-                codec.name(),
-                MarketLimits.BODY_BYTES,
+                orders.name(),
+                most,
                 name(),
                 bytes.size());
         return bytes;

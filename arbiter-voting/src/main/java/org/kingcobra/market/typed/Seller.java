@@ -3,12 +3,16 @@ package org.kingcobra.market.typed;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Lists;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Answer;
@@ -28,12 +32,21 @@ import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.market.ServiceRequest.RequestState;
+import org.kingcobra.market.SizeLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the orders of one type with a handler. */
+/**
+ * Answers the orders of one type with a handler.
+ *
+ * <p>The thread that brings an order waits while all handlers are busy. The seller then reads no further orders, so a backlog
+ * stays in the group, and takes none of this program's memory.
+ */
 final class Seller {
     private static final Logger LOG = LoggerFactory.getLogger(Seller.class);
+
+    /** The listed orders that are read at once take at most this much memory. */
+    private static final int LOOKUP_BYTES = 4 << 20;
 
     /** Makes the goods for an order. */
     interface Handler {
@@ -44,6 +57,8 @@ final class Seller {
     private final DefineType type;
     private final Handler handler;
     private final Executor retryTimer;
+    private final SizeLimits sizes;
+    private final Executor handlers;
     private final AtomicBoolean isRetryDue = new AtomicBoolean();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -54,11 +69,37 @@ final class Seller {
             .<RequestId, Boolean>build()
             .asMap());
 
-    Seller(MarketClient market, DefineType type, Handler handler, Executor retryTimer) {
+    Seller(MarketClient market, DefineType type, Handler handler, Executor retryTimer, int concurrency) {
         this.market = market;
         this.type = type;
         this.handler = handler;
         this.retryTimer = retryTimer;
+        sizes = type.sizes().orElse(SizeLimits.DEFAULT);
+        handlers = concurrency == 1 ? this::runAlone : threads(concurrency);
+    }
+
+    /** A single handler needs no thread of its own. */
+    private synchronized void runAlone(Runnable task) {
+        task.run();
+    }
+
+    /** Its caller waits while all threads are busy. Idle threads end by themselves. */
+    private static Executor threads(int most) {
+        Semaphore idle = new Semaphore(most, /* fair= */ true);
+        Executor pool = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+                .setNameFormat("kingcobra-seller-%d")
+                .setDaemon(true)
+                .build());
+        return task -> {
+            idle.acquireUninterruptibly();
+            pool.execute(() -> {
+                try {
+                    task.run();
+                } finally {
+                    idle.release();
+                }
+            });
+        };
     }
 
     Client.Subscription start() {
@@ -117,18 +158,28 @@ final class Seller {
     }
 
     private CompletableFuture<?> handleAll(List<RequestId> open) {
-        return CompletableFuture.allOf(open.stream()
-                .filter(id -> !handled.contains(id))
-                .map(id -> market.client()
-                        .submit(new LookUpRequest(id))
-                        .thenAccept(found -> found.value().ifPresent(this::handle)))
-                .toArray(CompletableFuture[]::new));
+        CompletableFuture<?> all = CompletableFuture.completedFuture(null);
+        for (List<RequestId> part : Lists.partition(open, LOOKUP_BYTES / sizes.orderBytes())) {
+            all = all.thenCompose(earlier -> CompletableFuture.allOf(part.stream()
+                    .filter(id -> !stopped.isDone() && !handled.contains(id))
+                    .map(id -> market.client()
+                            .submit(new LookUpRequest(id))
+                            .thenAccept(found -> found.value().ifPresent(this::handle)))
+                    .toArray(CompletableFuture[]::new)));
+        }
+        return all;
     }
 
-    private synchronized void handle(ServiceRequest request) {
+    private void handle(ServiceRequest request) {
         boolean isDue =
                 request.state() == RequestState.OPEN && request.provider().equals(market.id());
-        if (isDue && !stopped.isDone() && handled.add(request.id())) {
+        if (isDue) {
+            handlers.execute(() -> answer(request));
+        }
+    }
+
+    private void answer(ServiceRequest request) {
+        if (!stopped.isDone() && handled.add(request.id())) {
             send("answer " + request.id(), answerTo(request), () -> {
                 handled.remove(request.id());
                 catchUpLater();
@@ -146,9 +197,10 @@ final class Seller {
         try {
             ByteString goods = handler.goods(request.body());
             checkArgument(
-                    goods.size() <= MarketLimits.BODY_BYTES,
-                    "expected goods of at most %s bytes",
-                    MarketLimits.BODY_BYTES);
+                    goods.size() <= sizes.goodsBytes(),
+                    "expected goods of at most %s bytes, got %s",
+                    sizes.goodsBytes(),
+                    goods.size());
             return () -> market.client()
                     .submit(new ReplyToRequest(request.id(), request.terms().price(), goods))
                     .thenCompose(answer -> declineIfRefused(request, answer));

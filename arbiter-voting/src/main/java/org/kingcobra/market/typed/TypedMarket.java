@@ -1,5 +1,7 @@
 package org.kingcobra.market.typed;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Optional;
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class TypedMarket {
     private static final Logger LOG = LoggerFactory.getLogger(TypedMarket.class);
     private static final int RETRY_SECONDS = 2;
+    private static final int CONCURRENCY_MAX = 1_024;
 
     /** The reasons beside a {@link MarketStatus} for which {@link #buy} has no goods. */
     public enum Refusal {
@@ -54,6 +57,7 @@ public final class TypedMarket {
     private final Buyer buyer;
     private final Optional<Integer> warrantyPercent;
     private final Optional<Long> lossMax;
+    private final int concurrency;
 
     /** Buyers and sellers act on events. A seller repeats a failed step after two seconds. */
     public TypedMarket(Client client) {
@@ -66,10 +70,16 @@ public final class TypedMarket {
      * @param retryTimer runs each task after the pause between two attempts
      */
     public TypedMarket(Client client, Executor retryTimer) {
-        this(client, retryTimer, Optional.empty(), Optional.empty());
+        this(client, retryTimer, Optional.empty(), Optional.empty(), 1);
     }
 
-    private TypedMarket(Client client, Executor retryTimer, Optional<Integer> warrantyPercent, Optional<Long> lossMax) {
+    private TypedMarket(
+            Client client,
+            Executor retryTimer,
+            Optional<Integer> warrantyPercent,
+            Optional<Long> lossMax,
+            int concurrency) {
+        this.concurrency = concurrency;
         this.warrantyPercent = warrantyPercent;
         this.lossMax = lossMax;
         this.client = client;
@@ -82,7 +92,7 @@ public final class TypedMarket {
      * instead of 200 %.
      */
     public TypedMarket withWarrantyPercent(int percent) {
-        return new TypedMarket(client, retryTimer, Optional.of(percent), lossMax);
+        return new TypedMarket(client, retryTimer, Optional.of(percent), lossMax, concurrency);
     }
 
     /**
@@ -90,11 +100,26 @@ public final class TypedMarket {
      * warranties stay within the amount. A new {@code serve} of the type begins a new count of the lost ones.
      */
     public TypedMarket withLossMax(long amount) {
-        return new TypedMarket(client, retryTimer, warrantyPercent, Optional.of(amount));
+        return new TypedMarket(client, retryTimer, warrantyPercent, Optional.of(amount), concurrency);
     }
 
     /**
-     * Registers a type with its schema. A type that has this name, schema and terms already counts as done, so every seller may call
+     * A market in which each {@code serve} runs its handler for up to this many orders at once, instead of one. The handler must
+     * then be thread-safe. It runs on threads of the subscription, so a {@code ServiceHarness} cannot test it.
+     *
+     * @throws IllegalArgumentException unless the number is from 1 to 1,024
+     */
+    public TypedMarket withConcurrency(int orders) {
+        checkArgument(
+                orders >= 1 && orders <= CONCURRENCY_MAX,
+                "expected a concurrency of 1 to %s, got %s",
+                CONCURRENCY_MAX,
+                orders);
+        return new TypedMarket(client, retryTimer, warrantyPercent, lossMax, orders);
+    }
+
+    /**
+     * Registers a type with its schema. A type that has this name, schema, terms and size limits already counts as done, so every seller may call
      * this at its start. Another definition under that number is refused as {@link MarketStatus#TYPE_ALREADY_DEFINED}.
      */
     public CompletableFuture<Answer<Done>> define(RequestSchema<?, ?> schema) {
@@ -109,14 +134,16 @@ public final class TypedMarket {
                 .thenApply(answer -> answer.value()
                         .filter(type -> type.name().equals(schema.name())
                                 && type.schema().equals(schema.definition().schema())
-                                && type.terms().equals(schema.definition().terms()))
+                                && type.terms().equals(schema.definition().terms())
+                                && type.sizes().equals(schema.definition().sizes()))
                         .isPresent());
     }
 
     /**
      * Offers a type and answers its orders, also those that were open before. Closing the subscription withdraws the offer.
      *
-     * <p>The handler gets one order at a time, and may block. It declines an order by throwing a {@link RefusedException}.
+     * <p>The handler gets one order at a time unless {@link #withConcurrency} allows more, and may block.
+     * It declines an order by throwing a {@link RefusedException}.
      * Any other exception is logged and declines it too. After a restart, or beside another instance with the same key, a
      * handler may get an order again. Only one reply is paid.
      *
@@ -138,18 +165,19 @@ public final class TypedMarket {
             Duration timeFrame,
             Function<? super O, ? extends G> handler,
             Litigant.Policy policy) {
-        Seller.Handler onBytes = order -> schema.encode(
-                schema.goods(), handler.apply(schema.orders().decodeCanonical(order, RecordCodec.NEWEST)));
+        Seller.Handler onBytes = order ->
+                schema.goods().encode(handler.apply(schema.orders().decodeCanonical(order, RecordCodec.NEWEST)));
         return offer(schema.definition(), price, timeFrame, onBytes, policy);
     }
 
-    /** As {@link #serve(RequestSchema, long, Duration, Function)}, for a defined type, with orders and goods as bytes. */
+    /** As {@link #serve(RequestSchema, long, Duration, Function)}, for a defined type, with orders and goods as bytes. It accepts the type's terms and size limits. */
     public CompletableFuture<Answer<Client.Subscription>> serveBytes(
             TypeId type, long price, Duration timeFrame, UnaryOperator<ByteString> handler) {
         return client.submit(new LookUpType(type))
                 .thenCompose(found -> found.value()
                         .map(defined -> offer(
-                                new DefineType(type, defined.name(), defined.schema(), defined.terms()),
+                                new DefineType(
+                                        type, defined.name(), defined.schema(), defined.terms(), defined.sizes()),
                                 price,
                                 timeFrame,
                                 handler::apply,
@@ -162,9 +190,11 @@ public final class TypedMarket {
             DefineType type, long price, Duration timeFrame, Seller.Handler handler, Litigant.Policy policy) {
         long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
         return client.submit(new RegisterOffer(
-                        type.type(), type.name(), price, micros, type.schema(), warrantyPercent, lossMax))
+                        type.type(), type.name(), price, micros, type.schema(), warrantyPercent, lossMax, type.sizes()))
                 .thenApply(offered -> offered.map(done -> defended(
-                        new Seller(new MarketClient(client), type, handler, retryTimer).start(), type, policy)));
+                        new Seller(new MarketClient(client), type, handler, retryTimer, concurrency).start(),
+                        type,
+                        policy)));
     }
 
     private Client.Subscription defended(Client.Subscription selling, DefineType type, Litigant.Policy policy) {
@@ -237,7 +267,7 @@ public final class TypedMarket {
 
     private <O, G> CompletableFuture<Answer<Purchase<G>>> place(
             RequestSchema<O, G> schema, O order, long priceMax, Optional<ClientId> seller) {
-        return buyer.buy(schema, schema.encode(schema.orders(), order), priceMax, seller, warrantyPercent);
+        return buyer.buy(schema, schema.encode(order), priceMax, seller, warrantyPercent);
     }
 
     /**
