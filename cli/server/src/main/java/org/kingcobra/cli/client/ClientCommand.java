@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,8 +38,8 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GovernCommand;
 import org.kingcobra.console.ConsoleReader;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.OrderTerms;
+import org.kingcobra.market.SizeLimits;
 import org.kingcobra.market.TypeId;
 import org.kingcobra.market.typed.TypedMarket;
 import picocli.CommandLine.Command;
@@ -55,6 +56,8 @@ import picocli.CommandLine.Parameters;
                 + " services with JSON, to use the standard services, or to create a client key.",
         footerHeading = "%nCommands:%n")
 public final class ClientCommand extends Subcommand {
+    private static final int INPUT_BYTES_MAX = 4 << 20;
+
     @Mixin
     private ConnectionOptions connection;
 
@@ -89,6 +92,20 @@ public final class ClientCommand extends Subcommand {
     private int warrantyPercent = OrderTerms.DEFAULT_WARRANTY_PERCENT;
 
     @Option(
+            names = "--concurrency",
+            paramLabel = "N",
+            description = "with sell: run the program for up to N orders at once (default: 1)")
+    private int concurrency = 1;
+
+    @Option(
+            names = "--input",
+            paramLabel = "FILE",
+            description =
+                    "read the last argument, such as TEXT or JSON, from this UTF-8 file. Use it for text that is too"
+                            + " long for a command line")
+    private @Nullable Path input;
+
+    @Option(
             names = "--recoverable",
             description =
                     "with key NAME PARTY: agree that the party can replace this key if it is lost. In a group of one"
@@ -103,6 +120,9 @@ public final class ClientCommand extends Subcommand {
 
     @Override
     public Integer call() throws UsageException, IOException {
+        if (input != null) {
+            words = Stream.concat(words.stream(), Stream.of(textOf(input))).toList();
+        }
         if (receipt != null
                 && (words.get(0).equals(Verb.DESCRIBE.word())
                         || (!words.get(0).equals(Verb.IN)
@@ -147,6 +167,19 @@ public final class ClientCommand extends Subcommand {
                     ? print(verb, client.execute(line, Optional.ofNullable(id)))
                     : printAndSave(verb, client.executeWithReceipt(line, Optional.ofNullable(id)), file);
         });
+    }
+
+    private static String textOf(Path file) throws UsageException {
+        try (InputStream in = Files.newInputStream(file)) {
+            ByteString text = ByteString.copyFrom(in.readNBytes(INPUT_BYTES_MAX + 1));
+            if (text.size() > INPUT_BYTES_MAX || !text.isValidUtf8()) {
+                throw new UsageException("invalid --input: expected at most " + INPUT_BYTES_MAX + " bytes of UTF-8");
+            }
+            return text.toStringUtf8();
+        } catch (IOException e) {
+            throw new UsageException(
+                    "cannot read --input (" + SafeText.line(e.toString()) + "): specify a readable file");
+        }
     }
 
     /** Runs a command that is not a {@link Verb}, and reports its wrong arguments and its refusal as for a verb. */
@@ -236,8 +269,9 @@ public final class ClientCommand extends Subcommand {
         ExternalProgram program = new ExternalProgram(arguments.subList(3, arguments.size()), timeFrame);
         Client.Subscription selling = Interpreter.value(new TypedMarket(client)
                 .withLossMax(lossMax)
+                .withConcurrency(concurrency)
                 .withWarrantyPercent(warrantyPercent)
-                .serveBytes(type, price, timeFrame, order -> program.run(order, MarketLimits.BODY_BYTES)));
+                .serveBytes(type, price, timeFrame, order -> program.run(order, SizeLimits.BYTES_MAX)));
         try (selling) {
             warn("selling " + type + " for " + price);
             return untilInterrupted();

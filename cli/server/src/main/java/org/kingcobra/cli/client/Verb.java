@@ -36,7 +36,7 @@ enum Verb {
     ASSETS("[AFTER]", "list the assets with their issuers"),
     DEFINE_ASSET("NAME ISSUER [DECIMALS] [CAP]", "define an asset"),
     REPLACE_ISSUER("NAME ISSUER", "give an asset another issuer"),
-    DEFINE("TYPE NAME [WINDOW]", "define a service type, open to disputes for WINDOW seconds"),
+    DEFINE("TYPE NAME [WINDOW] [BYTES]", "define a service type, open to disputes for WINDOW seconds"),
     OFFER("TYPE NAME PRICE SECONDS", "offer to deliver a service within SECONDS"),
     OFFERS("TYPE", "list the offers of a type, cheapest first"),
     REQUEST("TYPE MAX_PRICE TEXT", "order from the cheapest available seller; pay into escrow"),
