@@ -41,9 +41,12 @@ import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketService;
 import org.kingcobra.market.MessageId;
+import org.kingcobra.market.OrderTerms;
 import org.kingcobra.market.PurchaseOrder;
 import org.kingcobra.market.RequestId;
+import org.kingcobra.market.SizeLimits;
 import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /** The market's rows. Eve sends the largest commands, after others have filled the market's tables. */
 public final class MarketCosts {
@@ -58,6 +61,8 @@ public final class MarketCosts {
     private static final int SELLERS = 2_048;
 
     private static final ByteString LARGE = ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES]);
+    private static final ByteString LARGEST = ByteString.copyFrom(new byte[SizeLimits.BYTES_MAX]);
+    private static final SizeLimits LARGEST_SIZES = new SizeLimits(SizeLimits.BYTES_MAX, SizeLimits.BYTES_MAX);
 
     public static final ServiceCosts COMMANDS = new ServiceCosts(
                     "market",
@@ -109,6 +114,17 @@ public final class MarketCosts {
                 asked(replica, EVE, 1, i -> offer(TYPE));
                 asked(replica, BOB, 256, i -> order(i, 0, ByteString.EMPTY));
                 return commands(256, i -> new ReplyToRequest(bobs(i), 0, LARGE));
+            })
+            .add("order, largest", replica -> {
+                largestType(replica, BOB);
+                return commands(15, MarketCosts::largestOrder);
+            })
+            .add("reply, largest", replica -> {
+                largestType(replica, EVE);
+                for (int order = 0; order < 15; order++) {
+                    replica.execute(BOB, largestOrder(order)).orThrow();
+                }
+                return commands(15, i -> new ReplyToRequest(bobs(i), 0, LARGEST));
             })
             .add("decline", replica -> {
                 asked(replica, BOB, 1, i -> type(TYPE));
@@ -239,6 +255,28 @@ public final class MarketCosts {
                 0,
                 body,
                 Optional.empty());
+    }
+
+    private static void largestType(ServiceHarness replica, Identity seller) {
+        asked(
+                replica,
+                seller,
+                1,
+                i -> new DefineType(
+                        new TypeId(TYPE), "type", Optional.empty(), TypeTerms.NONE, Optional.of(LARGEST_SIZES)));
+        asked(replica, seller, 1, i -> offer(TYPE).withSizes(LARGEST_SIZES));
+    }
+
+    private static PurchaseOrder largestOrder(int number) {
+        return new PurchaseOrder(
+                bobs(number).message(),
+                new TypeId(TYPE),
+                Optional.empty(),
+                0,
+                List.of(),
+                0,
+                LARGEST,
+                Optional.of(OrderTerms.DEFAULT.withSizes(LARGEST_SIZES)));
     }
 
     private static RequestId bobs(int number) {

@@ -34,6 +34,7 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.StandardGroup;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.launcher.Launcher;
+import org.kingcobra.market.SizeLimits;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
@@ -119,6 +120,42 @@ class ArbitrationIT {
         assertFalse(run("status").out().contains("silent"));
         assertEquals(0, run("client --as bob cite alice 4").status());
         assertTrue(run("analyse merit --seeds bob --json").out().contains("\"id\":\"alice\""));
+    }
+
+    /** The judge upholds a claim only if it reads order and goods, each as text and in Base64. */
+    @Test
+    void theLargestOrdersAreSoldAndJudgedFromTheShellAndOverHttp() throws Exception {
+        String text = "x".repeat(SizeLimits.BYTES_MAX);
+        Path order = Files.writeString(folder.resolve("order.txt"), text);
+        Path judge = Files.writeString(
+                folder.resolve("judge.sh"), "#!/bin/sh\n[ $(wc -c) -gt 1200000 ] && echo uphold || echo reject\n");
+        assertTrue(judge.toFile().setExecutable(true));
+        String arbiters = "arbiter-1 arbiter-2 arbiter-3 arbiter-4 arbiter-5";
+        check("govern permit alice bob " + arbiters, "done");
+        check("client --as authority mint 200 bob", "minted=...");
+        check("client --as authority mint 200 alice", "minted=...");
+        check("client --as bob join Bob", "joined=...");
+        check("client --as bob define 2 scans 3600 262144", "defined=scans");
+        check("client --as bob offer 2 scans 10 60", "offered=...");
+        background.execute(() -> run("arbiter --as " + arbiters.replace(' ', ',') + " --judge ./judge.sh"));
+        background.execute(() -> run("client --as bob --concurrency 2 sell 2 10 60 cat"));
+
+        check("client --as alice --input " + order + " request 2 10", "request=...");
+        check("client show alice/...", "state=REPLIED provider=bob price=10 text=\"" + text + "\"");
+        check("client --as alice dispute alice/...", "case=1");
+        check("client --as alice await 1", "verdict=1 ... outcome=UPHELD ...");
+
+        gateway = FreeAddresses.hosts(1);
+        startProcess("gateway --as alice --http " + GATEWAY);
+        String calls = """
+                $ curl host/market/Buy -H 'Idempotency-Key: scan' --json '{"type":{"number":2},"priceMax":10,"text":"%1$s",\
+                "terms":{"sizes":{"orderBytes":262144,"goodsBytes":262144}}}'
+                {"request":...,"state":"OPEN"...
+                $ curl host/market/LookUpTrade --json '{"request":REQUEST}'
+                {"request":...,"state":"REPLIED",...,"text":"%1$s"}
+                """.formatted(text);
+        assertEquals(2, CURL.matcher(calls).results().count());
+        CURL.matcher(calls).results().forEach(this::checkOverHttp);
     }
 
     /** A command that depends on a program in the background is repeated until that has caught up. */

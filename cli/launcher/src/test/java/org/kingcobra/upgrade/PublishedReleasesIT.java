@@ -1,6 +1,7 @@
 package org.kingcobra.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.kingcobra.upgrade.FixtureSet.assertContains;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicContainer;
@@ -67,6 +69,41 @@ class PublishedReleasesIT {
         assertEquals(
                 jvmOf(release).succeed(history).replaceAll(head, "$1"),
                 current.succeed(history).replaceAll(head, "$1"));
+    }
+
+    /** The fixtures have an offer, a closed trade and the open case 2. The released command line does all the trading. */
+    @ParameterizedTest
+    @MethodSource("org.kingcobra.testing.PublishedRelease#all")
+    void tradesInEachStateGoOnAfterTheSwitch(PublishedRelease release, @TempDir Path folder) throws IOException {
+        assumeTrue(current.number > release.number(), "a patch release needs no switch");
+        ReleaseJvm old = jvmOf(release);
+        try (PartyGroup group = FixtureSet.unpack(release, folder).group("group")) {
+            UnaryOperator<String> run = line -> old.succeed(group.client(line)).strip();
+            UnaryOperator<String> order =
+                    text -> run.apply("acme alice request 1 40 " + text).replaceAll("request=|\\s.*", "");
+            group.start(old);
+            String delivered = order.apply("noon");
+            String open = order.apply("night");
+            run.apply("bolt bob reply " + delivered + " Mittag");
+            group.halt(current, current.number);
+            group.start(current);
+
+            assertContains("text=\"Mittag\"", run.apply("acme alice show " + delivered));
+            assertContains("text=\"night\"", run.apply("bolt bob show " + open));
+            assertContains(
+                    "GOODS_TOO_LARGE",
+                    current.run(group.client("bolt bob reply " + open + " " + "x".repeat(4_097)))
+                            .err());
+            long balance = Long.parseLong(run.apply("bolt bob balance"));
+            run.apply("bolt bob reply " + open + " Nacht");
+            run.apply("acme alice accept " + open);
+            run.apply("acme alice accept " + delivered);
+            // Bob gets both prices of 11, and the warranty of 22 that he has locked before the switch.
+            assertEquals(balance + 44, Long.parseLong(run.apply("bolt bob balance")));
+            run.apply("bolt bob concede 2");
+            assertContains("outcome=CONCEDED", run.apply("acme alice verdicts 2"));
+            assertContains("text=\"dawn\"", run.apply("bolt bob show " + order.apply("dawn")));
+        }
     }
 
     @ParameterizedTest
