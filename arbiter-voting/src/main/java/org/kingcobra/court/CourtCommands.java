@@ -13,6 +13,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.market.RequestId;
 
@@ -336,6 +337,46 @@ public final class CourtCommands {
     public record ListMembers(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
 
     /**
+     * Asks for the records of several keys, in their order.
+     *
+     * @param keys at most {@link CourtLimits#LISTED_MEMBERS}, which need not be members
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record LookUpMembers(List<ClientId> keys) implements Query<List<MemberRecord>> {
+        /** Throws an {@link IllegalArgumentException} for too many keys. */
+        public LookUpMembers {
+            keys = CourtLimits.checkedKeys(keys, CourtLimits.LISTED_MEMBERS);
+        }
+    }
+
+    /**
+     * Asks for the standings of several keys, in their order. This costs much less than their records.
+     *
+     * @param keys at most {@link CourtLimits#LISTED_STANDINGS}, which need not be members
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record LookUpStandings(List<ClientId> keys) implements Query<List<Standing>> {
+        /** Throws an {@link IllegalArgumentException} for too many keys. */
+        public LookUpStandings {
+            keys = CourtLimits.checkedKeys(keys, CourtLimits.LISTED_STANDINGS);
+        }
+    }
+
+    /** Asks for the number of members, and for those that an operator should see. Its cost does not grow with the court. */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record SummarizeMembers() implements Query<MemberSummary> {}
+
+    /**
+     * The members in brief.
+     *
+     * @param count the number of all members
+     * @param arbiters the whole roll
+     * @param convicted the accused of the newest {@link CourtLimits#LISTED_MEMBERS} verdicts by proof or alarm against members
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record MemberSummary(int count, List<ClientId> arbiters, List<ClientId> convicted) {}
+
+    /**
      * Asks for at most {@link CourtLimits#LISTED_MEMBERS} suspended keys, by key. They need not be members.
      *
      * @param after the last key of the previous page; empty for the first page
@@ -413,7 +454,7 @@ public final class CourtCommands {
     @API(status = API.Status.EXPERIMENTAL)
     public record ListCitations(Optional<StoredCitation> after) implements Query<List<StoredCitation>> {}
 
-    /** Asks for the members by their positions in the {@link ReportingTree}. */
+    /** Asks for the members by their positions in the {@link ReportingTree}, which has at most {@link CourtLimits#RANKED_MEMBERS}. */
     @API(status = API.Status.EXPERIMENTAL)
     public record LookUpTree() implements Query<List<ClientId>> {}
 

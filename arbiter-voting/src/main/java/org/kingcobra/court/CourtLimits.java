@@ -2,13 +2,22 @@ package org.kingcobra.court;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.util.List;
+import org.kingcobra.bft.model.ClientId;
+
 /** The limits of the court's state. */
 public final class CourtLimits {
     /**
-     * The most members that can join. The authority can enroll {@link #ARBITERS} more, so bonds cannot keep arbiters
-     * out.
+     * While the court has fewer members, any key can join, even with a full storage quota. Beyond that, a new member needs a permit
+     * and room in its quota, and nothing else limits their number. The authority can always enroll arbiters.
      */
     public static final int MEMBERS = 4_096;
+
+    /** The most members with a position in the reporting tree, which are four full levels. */
+    public static final int RANKED_MEMBERS = 585;
+
+    /** The most keys whose standings one query may ask for. */
+    public static final int LISTED_STANDINGS = 1_024;
 
     /** The most arbiters on the roll. */
     public static final int ARBITERS = 512;
@@ -73,6 +82,11 @@ public final class CourtLimits {
                 label,
                 NAME_CHARACTERS,
                 name.length());
+    }
+
+    static List<ClientId> checkedKeys(List<ClientId> keys, int most) {
+        checkArgument(keys.size() <= most, "expected at most %s keys, got %s", most, keys.size());
+        return List.copyOf(keys);
     }
 
     static void checkText(String label, String text) {

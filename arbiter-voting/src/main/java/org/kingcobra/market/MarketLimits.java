@@ -7,8 +7,8 @@ import org.kingcobra.bft.service.LeasedMap;
  * The limits that bound the size of the market's replicated state.
  *
  * <p>A trade is charged to the storage quota of its buyer's account. Every other entry is leased: it remains until its
- * owner removes it, or until it is evicted from a full table. Except for offers, the size of a table limits only keys
- * without a permit. The storage quota limits the others. See {@link LeasedMap}.
+ * owner removes it, or until it is evicted from a full table. The size of a table limits only keys without a permit, and so
+ * does a client's number of types, offers and suggestions. The storage quota limits the others. See {@link LeasedMap}.
  */
 public final class MarketLimits {
     public static final int NAME_CHARACTERS = 64;
@@ -45,11 +45,23 @@ public final class MarketLimits {
     /** The most sellers that the market tries for one order. */
     public static final int SELLERS_PER_ORDER = 8;
 
+    /** The most offers of one price whose sellers an order compares, unless more parties offer that price. */
+    public static final int COMPARED_OFFERS = 8;
+
+    /** The most unsuitable offers that an order passes over among one party's offers of one class, if it finds a seller elsewhere. */
+    public static final int SKIPPED_OFFERS = 16;
+
+    /** The most unsuitable offers that an order passes over as a last resort, in equal parts for the parties' classes. */
+    public static final int SKIPPED_OFFERS_AT_LAST = 512;
+
     /** How long a seller ranks last after a decline, an expiry or a lost dispute. */
     public static final long SETBACK_MICROS = HOUR_MICROS;
 
     /** The most types in one answer. */
     public static final int LISTED_TYPES = 256;
+
+    /** The most sellers that such an answer names for one type. */
+    public static final int LISTED_PROVIDERS = 16;
 
     /** The newest events that followers can read, within {@link #EVENT_BYTES}. */
     public static final int EVENTS = 100_000;
@@ -107,7 +119,7 @@ public final class MarketLimits {
         return new LeasedMap.Terms(inAll, perClient, Long.MAX_VALUE, GRACE_MICROS, /* sparesPermitted= */ true);
     }
 
-    /** An order reads all offers of its type, so each offer takes a place. */
+    /** A group records these terms with its first release, and refuses a replica that has others. */
     static LeasedMap.Terms leasesOfOffers() {
         return new LeasedMap.Terms(OFFERS, OFFERS_PER_CLIENT, Long.MAX_VALUE, GRACE_MICROS);
     }

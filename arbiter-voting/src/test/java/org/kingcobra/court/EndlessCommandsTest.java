@@ -126,7 +126,7 @@ class EndlessCommandsTest {
             }
             case OFFERS -> {
                 join(client);
-                group.client("sam " + number).call(type);
+                group.client(number % 2 == 0 ? "sam" : "bob").call(type);
                 client.call(new RegisterOffer(type.type(), name, number, 0, Optional.empty()));
             }
             case ORDERS -> client.call(order);

@@ -94,6 +94,7 @@ final class GoldenCommands {
                         .on(OrderTerms.of(TypeTerms.NONE).withWarrantyPercent(50))));
         commands.put("buy", NamedRequest.payloadOf(new MarketCommands.Buy(TYPE, 30, "short, please")));
         commands.put("deliver", NamedRequest.payloadOf(new MarketCommands.Deliver(REQUEST, "cut")));
+        commands.put("cheapest-offers", NamedRequest.payloadOf(new ListCheapestOffers(TYPE)));
         commands.put("look-up-trade", NamedRequest.payloadOf(new MarketCommands.LookUpTrade(REQUEST)));
         commands.put("types", NamedRequest.payloadOf(new MarketCommands.ListTypes(Optional.of(TYPE))));
         return commands;

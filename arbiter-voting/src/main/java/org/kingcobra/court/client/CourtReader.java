@@ -1,6 +1,7 @@
 package org.kingcobra.court.client;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import org.kingcobra.court.CourtCommands.ListCitations;
 import org.kingcobra.court.CourtCommands.ListConvictions;
 import org.kingcobra.court.CourtCommands.ListDecisions;
 import org.kingcobra.court.CourtCommands.ListMembers;
+import org.kingcobra.court.CourtCommands.LookUpMembers;
 import org.kingcobra.court.CourtCommands.StoredCitation;
 import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.Matter;
@@ -39,10 +41,21 @@ public final class CourtReader {
         this.client = client;
     }
 
-    /** All members, by key. */
+    /** All members, by key. This takes one query for each {@value CourtLimits#LISTED_MEMBERS} of them. */
     public List<MemberRecord> members() {
-        return pages(
-                CourtLimits.LISTED_MEMBERS, Integer.MAX_VALUE, last -> new ListMembers(last.map(MemberRecord::key)));
+        return members(Integer.MAX_VALUE);
+    }
+
+    /** The first members, by key. */
+    public List<MemberRecord> members(int most) {
+        return pages(CourtLimits.LISTED_MEMBERS, most, last -> new ListMembers(last.map(MemberRecord::key)));
+    }
+
+    /** The records of some keys, in their order. */
+    public List<MemberRecord> records(List<ClientId> keys) {
+        return Lists.partition(keys, CourtLimits.LISTED_MEMBERS).stream()
+                .flatMap(part -> client.call(new LookUpMembers(part)).stream())
+                .toList();
     }
 
     /** The oldest open cases. */
@@ -72,7 +85,12 @@ public final class CourtReader {
 
     /** All stored citations, by their keys. */
     public List<StoredCitation> citations() {
-        return pages(CourtLimits.LISTED_CITATIONS, Integer.MAX_VALUE, ListCitations::new);
+        return citations(Integer.MAX_VALUE);
+    }
+
+    /** The first stored citations, by their keys. */
+    public List<StoredCitation> citations(int most) {
+        return pages(CourtLimits.LISTED_CITATIONS, most, ListCitations::new);
     }
 
     /** For each buyer that several sellers are convicted of denying: those sellers. This is collusive obstruction. */

@@ -121,16 +121,11 @@ public final class LeasedMap<K, V> {
         if (!entries.admitsWrite()) {
             return;
         }
-        Holder holder = entries.state().space().journal().storage().holderOf(call.client());
+        Holder holder = holderOf(call);
         if (terms.sparesPermitted() && holder.share().isPresent()) {
             long held = leases.placesOf(call.client()) + unplacedCounts.getOrDefault(call.client(), 0);
             call.require(held < terms.placesPerOwner(), ownerHasTooMany);
-            entries.put(key, value);
-            // A handler may catch a refusal and go on, so only the first write can be refused.
-            var unused = call.withoutQuota(() -> {
-                unplaced.put(key, call.client());
-                return unplacedCounts.update(call.client(), 0, count -> count + 1);
-            });
+            putUnplaced(key, value, call);
             return;
         }
         Leases.Outcome<SortKey> outcome = leases.open(
@@ -158,6 +153,34 @@ public final class LeasedMap<K, V> {
                         call));
         entries.put(key, value);
         beginIdleTime(call);
+    }
+
+    /**
+     * Adds an entry like {@link #open}, but the {@link Terms} bind only a key without a permit. The entry of a client with a permit
+     * takes no place and never expires, and only the storage quota can refuse it. Use it if no handler reads all entries.
+     *
+     * @throws IllegalArgumentException if the key has an entry
+     */
+    public void openWithinQuota(K key, V value, Invocation call, Enum<?> ownerHasTooMany, Enum<?> full) {
+        if (holderOf(call).share().isEmpty()) {
+            open(key, value, call, ownerHasTooMany, full);
+        } else {
+            checkArgument(!entries.contains(key), "%s has an entry already: check contains() first", key);
+            putUnplaced(key, value, call);
+        }
+    }
+
+    private Holder holderOf(Invocation call) {
+        return entries.state().space().journal().storage().holderOf(call.client());
+    }
+
+    /** A handler may catch a refusal and go on, so only the first write can be refused. */
+    private void putUnplaced(K key, V value, Invocation call) {
+        entries.put(key, value);
+        var unused = call.withoutQuota(() -> {
+            unplaced.put(key, call.client());
+            return unplacedCounts.update(call.client(), 0, count -> count + 1);
+        });
     }
 
     private void countDown(ClientId owner) {
@@ -214,6 +237,10 @@ public final class LeasedMap<K, V> {
 
     /** All entries, to read. Remove them with {@link #remove}, not through this view. */
     public MapRange<K, V> all() {
+        return entries;
+    }
+
+    ServiceMap<K, V> entries() {
         return entries;
     }
 

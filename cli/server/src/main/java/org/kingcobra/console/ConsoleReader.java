@@ -28,6 +28,7 @@ import org.kingcobra.court.CourtCommands.ListConvictions;
 import org.kingcobra.court.CourtCommands.ListLifts;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpTree;
+import org.kingcobra.court.CourtCommands.StoredCitation;
 import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
@@ -48,6 +49,12 @@ public final class ConsoleReader {
     public static final int DECISIONS_MAX = 48;
 
     public static final int CHANNELS_MAX = 4;
+
+    /** The top of the reporting tree that the console draws. */
+    static final int TREE_MAX = CourtLimits.LISTED_MEMBERS;
+
+    /** Merit needs all citations, so the console omits it if there are more. */
+    private static final int CITATIONS_MAX = 8 * CourtLimits.LISTED_CITATIONS;
 
     private static final int ROUNDS_SHOWN = 32;
     private static final Duration MERIT_AGE_MAX = Duration.ofMinutes(1);
@@ -120,7 +127,7 @@ public final class ConsoleReader {
     }
 
     /** The members come before the convictions, so that the verdict of each sentence is there. */
-    private CourtState readCourt(List<MemberRecord> members, Instant now) {
+    private CourtState readCourt(MemberSample sample, Instant now) {
         readConvictions();
         List<Lifted> newestLifts = client.call(new ListLifts());
         newestLifts.stream().filter(lift -> !lifts.contains(lift)).forEach(lift -> nonMembers.remove(lift.key()));
@@ -130,13 +137,14 @@ public final class ConsoleReader {
             meritDue = now.plus(MERIT_AGE_MAX);
         }
         return new CourtState(
-                members,
-                readNonMembers(members, now),
+                sample.count(),
+                sample.records(),
+                readNonMembers(sample.records(), now),
                 court.openCases(OPEN_CASES_MAX),
                 convictions,
                 court.decisions(DECISIONS_MAX),
                 lifts,
-                client.call(new LookUpTree()),
+                client.call(new LookUpTree()).stream().limit(TREE_MAX).toList(),
                 merit);
     }
 
@@ -160,7 +168,7 @@ public final class ConsoleReader {
                 .toList();
     }
 
-    /** No list holds convicted keys that are not members. Each is looked up again after a verdict, a lift or its time. */
+    /** The sample lacks convicted keys that are not members, and members with old verdicts. Each is looked up again after a verdict, a lift or its time. */
     private List<MemberRecord> readNonMembers(List<MemberRecord> members, Instant now) {
         Set<ClientId> accused =
                 convictions.stream().map(Verdict::accused).collect(Collectors.toCollection(TreeSet::new));
@@ -182,7 +190,11 @@ public final class ConsoleReader {
         if (seeds.isEmpty()) {
             return List.of();
         }
-        List<Merit.Citation<ClientId>> citations = court.citations().stream()
+        List<StoredCitation> all = court.citations(CITATIONS_MAX + 1);
+        if (all.size() > CITATIONS_MAX) {
+            return List.of();
+        }
+        List<Merit.Citation<ClientId>> citations = all.stream()
                 .map(stored -> new Merit.Citation<>(
                         stored.from(), stored.to(), stored.rating(), stored.at().toEpochMilli()))
                 .toList();

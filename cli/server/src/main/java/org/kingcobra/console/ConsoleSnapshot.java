@@ -57,14 +57,17 @@ public record ConsoleSnapshot(
     /**
      * The court's records.
      *
-     * @param nonMembers the records of keys that are under a sentence without being members
+     * @param memberCount the number of all members
+     * @param members those of the {@link MemberSample}
+     * @param nonMembers the records of other keys that are under a sentence
      * @param openCases the oldest {@value ConsoleReader#OPEN_CASES_MAX}
      * @param convictions the newest {@value ConsoleReader#CONVICTIONS_MAX} verdicts by proof or alarm, newest first
      * @param decisions the verdicts of the newest {@value ConsoleReader#DECISIONS_MAX} cases, newest first
-     * @param tree the members by their positions in the reporting tree
+     * @param tree the first {@value ConsoleReader#TREE_MAX} members of the reporting tree
      * @param merit the reader's own calculation, best first; empty unless a seed has cited somebody
      */
     public record CourtState(
+            int memberCount,
             List<MemberRecord> members,
             List<MemberRecord> nonMembers,
             List<CourtCase> openCases,

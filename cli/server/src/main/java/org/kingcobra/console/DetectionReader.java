@@ -26,8 +26,8 @@ import org.kingcobra.fusion.service.SensorRecord;
 /**
  * Finds the sensors and keys that fusion and the court have detected, in one pass.
  *
- * <p>Anybody can create channels and get free keys suspended, so the work for those is limited. No limit applies to members and
- * named keys, and the channels of services and named owners have their own places in the overview. Therefore no client can hide a named owner's channel.
+ * <p>Anybody can create channels and get free keys suspended, so the work for those is limited. The {@link MemberSample} adds
+ * the arbiters and the recently convicted members. No limit applies to named keys, and the channels of services and named owners have their own places in the overview. Therefore no client can hide a named owner's channel.
  */
 final class DetectionReader {
     /** The most sensors that are read in the channels of unknown clients. */
@@ -52,7 +52,7 @@ final class DetectionReader {
     static List<ServiceWarning> read(QuerySource source, ServiceHealth overview) {
         DetectionReader reader = new DetectionReader(source, overview);
         reader.readChannels();
-        overview.members().ifPresent(reader::readCourt);
+        overview.members().map(MemberSample::records).ifPresent(reader::readCourt);
         return List.copyOf(reader.found);
     }
 

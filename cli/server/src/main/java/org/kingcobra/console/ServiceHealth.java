@@ -20,12 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Standing;
 import org.kingcobra.console.ServiceWarning.Kind;
 import org.kingcobra.console.ServiceWarning.Owner;
-import org.kingcobra.court.CourtCommands.ListMembers;
-import org.kingcobra.court.CourtCommands.LookUpRules;
-import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.ChannelSummary.Condition;
@@ -40,6 +36,7 @@ import org.kingcobra.market.MarketLimits;
  *
  * @param names the operator's names for keys
  * @param channels those that most need attention; empty if the group has no fusion service
+ * @param types the first {@value #TYPES_MAX}, by number
  * @param members empty if the group has no court
  * @param detections the warnings on single sensors, and on keys that the court has detected
  */
@@ -48,9 +45,12 @@ public record ServiceHealth(
         Map<ClientId, String> names,
         Optional<ChannelOverview> channels,
         List<TypeSupply> types,
-        Optional<List<MemberRecord>> members,
+        Optional<MemberSample> members,
         WaitingWork waiting,
         List<ServiceWarning> detections) {
+    /** A client can define any number of types, so only this many are read. */
+    static final int TYPES_MAX = 4 * MarketLimits.LISTED_TYPES;
+
     private static final Set<Kind> FUSION_KINDS = Sets.immutableEnumSet(
             Kind.STALE_CHANNEL,
             Kind.EQUIVOCATING_SENSOR,
@@ -79,23 +79,16 @@ public record ServiceHealth(
                 DetectionReader.read(source, overview));
     }
 
-    /** Leaves out the detections, which have their own sections in the console. It takes four queries, and one for each page of types and of members. */
+    /** Leaves out the detections, which have their own sections in the console. */
     static ServiceHealth readOverview(QuerySource source, Map<ClientId, String> names, Instant now) {
+        List<TypeSupply> types = Lookups.pages(
+                source, MarketLimits.LISTED_TYPES, TYPES_MAX, last -> new ListTypes(last.map(TypeSupply::type)));
         return new ServiceHealth(
                 now,
                 names,
                 readChannels(source, names),
-                Lookups.pages(
-                        source,
-                        MarketLimits.LISTED_TYPES,
-                        Integer.MAX_VALUE,
-                        last -> new ListTypes(last.map(TypeSupply::type))),
-                Lookups.findIn(source, new LookUpRules())
-                        .map(unused -> Lookups.pages(
-                                source,
-                                CourtLimits.LISTED_MEMBERS,
-                                Integer.MAX_VALUE,
-                                last -> new ListMembers(last.map(MemberRecord::key)))),
+                types,
+                MemberSample.read(source, names.keySet(), types),
                 WaitingWork.read(source),
                 List.of());
     }
@@ -109,6 +102,10 @@ public record ServiceHealth(
                     Iterables.concat(one.listed(), other.listed()).forEach(each -> byName.put(each.channel(), each));
                     return new ChannelOverview(other.total(), List.copyOf(byName.values()));
                 });
+    }
+
+    private List<MemberRecord> memberRecords() {
+        return members.map(MemberSample::records).orElse(List.of());
     }
 
     List<ChannelSummary> listedChannels() {
@@ -136,11 +133,8 @@ public record ServiceHealth(
 
     /** All warnings. Those on the subjects of named owners come first. */
     public List<ServiceWarning> warnings() {
-        Set<ClientId> good = members.orElse(List.of()).stream()
-                .filter(member -> member.standing() == Standing.GOOD)
-                .map(MemberRecord::key)
-                .collect(Collectors.toSet());
-        Predicate<ClientId> maySell = key -> members.isEmpty() || good.contains(key);
+        Predicate<ClientId> maySell =
+                key -> members.map(sample -> sample.sellers().contains(key)).orElse(true);
         return Streams.concat(
                         detections.stream(),
                         waiting.warnings(now),
@@ -149,9 +143,10 @@ public record ServiceHealth(
                                 .filter(ChannelSummary::isDetectionOff)
                                 .map(this::undetected),
                         types.stream()
+                                .filter(type -> type.providers().size() < MarketLimits.LISTED_PROVIDERS)
                                 .filter(type -> type.providers().stream().noneMatch(maySell))
                                 .map(this::unsold),
-                        members.orElse(List.of()).stream()
+                        memberRecords().stream()
                                 .flatMap(member -> member.availability().attendance().stream()
                                         .filter(attendance -> attendance.isSilent(now))
                                         .map(attendance -> silent(member.key(), attendance))))
@@ -162,7 +157,7 @@ public record ServiceHealth(
     /** The warnings that deserve an alert. Each new group has a roll of arbiters, which need not run until somebody uses the court. */
     public List<ServiceWarning> alerts() {
         boolean isCourtUnused = members.isPresent()
-                && members.get().stream()
+                && memberRecords().stream()
                         .allMatch(member -> member.availability()
                                 .attendance()
                                 .filter(attendance -> attendance.lastSeen().isEmpty() && attendance.missedPanels() == 0)
@@ -181,13 +176,16 @@ public record ServiceHealth(
 
     /** Says how many subjects of a kind have a warning. */
     public String headline(Kind kind, int count) {
-        long arbiters = members.orElse(List.of()).stream()
+        long arbiters = memberRecords().stream()
                 .filter(member -> member.availability().attendance().isPresent())
                 .count();
         String are = count == 1 ? " is" : " are";
         String servicesHave = Html.count(count, "service") + (count == 1 ? " has" : " have");
         String of = Html.number(count) + " of ";
-        String atLeast = FUSION_KINDS.contains(kind) && mayOmitChannels() ? "At least " : "";
+        boolean mayOmit = kind == Kind.TYPE_WITHOUT_SELLERS
+                ? types.size() >= TYPES_MAX
+                : FUSION_KINDS.contains(kind) && mayOmitChannels();
+        String atLeast = mayOmit ? "At least " : "";
         return atLeast
                 + switch (kind) {
                     case FAILING_HANDLER -> servicesHave + " a failing handler";

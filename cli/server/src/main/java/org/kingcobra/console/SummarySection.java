@@ -103,7 +103,7 @@ final class SummarySection {
                 court.filter(state -> !state.members().isEmpty())
                         .map(state -> Html.of(
                                 "<a href='#members'>{}</a>",
-                                Html.count(state.members().size(), "member"))),
+                                Html.count(state.memberCount(), "member"))),
                 court.filter(state -> !state.openCases().isEmpty())
                         .map(state -> Html.of("<a href='#cases'>{}</a>", CaseSection.count(state))),
                 snapshot.readAt().map(at -> Html.of("<span>as of {}</span>", at)));

@@ -21,11 +21,13 @@ final class TreeSection {
     private final KeyNames names;
     private final double[] angles;
     private final int depth;
+    private final int memberCount;
     private int leavesPlaced;
 
     TreeSection(CourtState court, KeyNames names) {
         this.names = names;
         tree = court.tree();
+        memberCount = court.memberCount();
         records = Maps.uniqueIndex(court.members(), MemberRecord::key);
         angles = new double[tree.size()];
         depth = depth(tree.size() - 1);
@@ -36,7 +38,8 @@ final class TreeSection {
                 "tree",
                 "Tree",
                 "Members with a better QoS move towards the root once a day, and suspended ones sink. A parent hears of"
-                        + " its children's verdicts, and has no power over them.",
+                        + " its children's verdicts, and has no power over them."
+                        + (memberCount > tree.size() ? " This is the top of the tree." : ""),
                 Html.of(
                         "<div class='card tree{}'><figure>{}</figure><div class='branches'>{}</div></div>",
                         depth <= 1 ? " small" : "",

@@ -56,6 +56,13 @@ public final class ExchangeRequests {
     }
 
     /**
+     * Asks for the next page of a side. Unlike skipping, this costs the same at any depth of the book.
+     *
+     * @param last the last order of the previous page, which need not rest any more
+     */
+    public record OrdersAfter(LimitOrder last) implements Query<List<LimitOrder>> {}
+
+    /**
      * The untraded part of a resting order left the book.
      *
      * @param reason "cancelled", "expired", "self-trade", "displaced", or the ledger's status for coins that cannot move

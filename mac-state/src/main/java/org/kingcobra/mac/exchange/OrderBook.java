@@ -118,6 +118,13 @@ public final class OrderBook {
         return resting.withPrefix(symbol, side).values();
     }
 
+    /** The orders that follow an order on its side, best first. */
+    Stream<LimitOrder> after(LimitOrder last) {
+        return resting.withPrefix(last.symbol(), last.side())
+                .after(Priority.of(last))
+                .values();
+    }
+
     private void setQuantity(LimitOrder order, long quantity) {
         if (quantity == 0) {
             resting.remove(Priority.of(order));

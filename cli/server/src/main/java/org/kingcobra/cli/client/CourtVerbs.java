@@ -34,6 +34,7 @@ import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpTree;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.CourtCommands.SummarizeMembers;
 import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.MemberRecord;
@@ -45,6 +46,7 @@ import org.kingcobra.mac.Asset;
 
 /** The {@link Interpreter}'s verbs for the court. */
 record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
+    private static final int LISTED_MEMBERS = 256;
     private static final int LISTED_CASES = 100;
     private static final int LISTED_VERDICTS = 24;
 
@@ -88,12 +90,11 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
         try {
             Stream<String> rows = switch (verb) {
                 case MEMBERS ->
-                    (words.isEmpty()
-                                    ? court.members()
-                                    : List.of(client.call(new LookUpMember(names.key(words.get(0))))))
-                            .stream().map(this::row);
+                    words.isEmpty()
+                            ? members(court)
+                            : Stream.of(row(client.call(new LookUpMember(names.key(words.get(0))))));
                 case CANDIDATES ->
-                    court.members().stream()
+                    court.records(client.call(new LookUpTree()).stream().sorted().toList()).stream()
                             .filter(member -> member.standing() == Standing.GOOD)
                             .sorted(Comparator.comparingInt(
                                     member -> -member.availability().qosMillionths()))
@@ -113,6 +114,15 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
         } catch (RefusedException e) {
             throw new Interpreter.RefusedException(e.status().name());
         }
+    }
+
+    private Stream<String> members(CourtReader court) {
+        List<MemberRecord> first = court.members(LISTED_MEMBERS);
+        int omitted = first.size() < LISTED_MEMBERS
+                ? 0
+                : client.call(new SummarizeMembers()).count() - first.size();
+        return Stream.concat(
+                first.stream().map(this::row), omitted > 0 ? Stream.of("omitted=" + omitted) : Stream.empty());
     }
 
     private Stream<String> tree(List<ClientId> ranked) {
