@@ -58,6 +58,10 @@ final class PriceOutlierDetector {
     private final Definition service;
     private final Members members;
     private final ServiceMap<Sale, Price> prices;
+
+    /** The number of a type's prices, so that a sale need not read them. Release 1 has stored prices without it. */
+    private final ServiceMap<TypeId, Integer> peerCounts;
+
     private final ServiceMap<Overpayment, Done> overpayments;
     private final ServiceMap<Subject, Integer> scores;
     private final ServiceMap<ClientId, Notes> notes;
@@ -66,6 +70,7 @@ final class PriceOutlierDetector {
         this.service = service;
         this.members = members;
         prices = service.map("prices", Sale.class, Price.class);
+        peerCounts = service.since(2).map("price-counts", TypeId.class, Integer.class);
         overpayments = service.map("overpayments", Overpayment.class, Done.class);
         scores = service.map("price-scores", Subject.class, Integer.class);
         notes = service.map("notes", ClientId.class, Notes.class);
@@ -90,12 +95,15 @@ final class PriceOutlierDetector {
         Sale sale = new Sale(terms.type(), request.provider());
         Optional<Price> known = prices.get(sale);
         if (known.isEmpty()) {
-            int peers = prices.withPrefix(terms.type()).size();
+            int peers = peerCounts
+                    .get(terms.type())
+                    .orElseGet(() -> prices.withPrefix(terms.type()).size());
             if (peers >= CourtLimits.PRICES_PER_TYPE || prices.size() >= CourtLimits.PRICES) {
                 return;
             } else if (peers == 0) {
                 call.at(nextDay(call), new DayEnd(terms.type()));
             }
+            peerCounts.put(terms.type(), peers + 1);
         }
         long value = terms.typeTerms().value();
         if (known.filter(highest -> highest.price >= terms.price()).isEmpty()) {
@@ -140,6 +148,7 @@ final class PriceOutlierDetector {
             }
         }
         prices.withPrefix(type).clear();
+        peerCounts.remove(type);
         overpayments.withPrefix(type).clear();
     }
 

@@ -45,7 +45,7 @@ public final class MarketLimits {
     /** The most sellers that the market tries for one order. */
     public static final int SELLERS_PER_ORDER = 8;
 
-    /** The most offers of one price whose sellers an order compares, unless more parties offer that price. */
+    /** The most offers of one price whose sellers an order compares. */
     public static final int COMPARED_OFFERS = 8;
 
     /** The most unsuitable offers that an order passes over among one party's offers of one class, if it finds a seller elsewhere. */

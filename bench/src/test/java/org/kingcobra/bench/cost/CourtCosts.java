@@ -35,6 +35,7 @@ import org.kingcobra.court.CourtCommands.LookUpTree;
 import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
+import org.kingcobra.court.CourtCommands.SummarizeMembers;
 import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.CourtRules;
 import org.kingcobra.court.Panel;
@@ -109,6 +110,7 @@ public final class CourtCosts {
                 return commands(MANY, i -> new ListCases(Optional.empty(), 0));
             })
             .add("list members", replica -> commands(MANY, i -> new ListMembers(Optional.empty())))
+            .add("summarize members", replica -> commands(MANY, i -> new SummarizeMembers()))
             .add("look up the tree", replica -> commands(MANY, i -> new LookUpTree()));
 
     /** Eve is the whole roll, so each of her votes ends a phase or a case. */

@@ -15,6 +15,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.market.ListCheapestOffers;
 import org.kingcobra.market.MarketCommands.Acknowledge;
 import org.kingcobra.market.MarketCommands.ClaimItem;
 import org.kingcobra.market.MarketCommands.CreateQueue;
@@ -94,6 +95,10 @@ public final class MarketCosts {
             .add("list offers", replica -> {
                 sellers(replica);
                 return commands(MANY, i -> new ListOffers(new TypeId(TYPE), Optional.empty()));
+            })
+            .add("list the cheapest offers", replica -> {
+                sellers(replica);
+                return commands(MANY, i -> new ListCheapestOffers(new TypeId(TYPE)));
             })
             .add("order from anybody", replica -> {
                 sellers(replica);

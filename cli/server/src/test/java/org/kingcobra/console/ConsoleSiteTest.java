@@ -34,6 +34,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtLimits;
 
 /** The live pages and the warnings of a harness. The default reader is the mint, which sees every account and case. */
 class ConsoleSiteTest {
@@ -255,7 +256,9 @@ class ConsoleSiteTest {
         IntStream.range(0, 20).forEach(i -> town.openChannel("mallory", "c" + i, "", MINUTE));
         ConsoleSnapshot snapshot = ConsoleSnapshot.read(reader, NAMES, now());
         assertEquals(ConsoleReader.CHANNELS_MAX, snapshot.channels().size());
-        assertHas(open("/"), "These are the first 256 of 302.", "All channels <span>20");
+        int shown = snapshot.court().orElseThrow().members().size();
+        assertTrue(shown <= CourtLimits.LISTED_MEMBERS + NAMES.size(), () -> shown + " members");
+        assertHas(open("/"), "This page shows " + shown + " of 302 members", "All channels <span>20");
         assertEquals(50, links(search("member"), "'hit'").size());
         String newest = open(path("bob"));
         String older = open(links(newest, "'next'").get(0));

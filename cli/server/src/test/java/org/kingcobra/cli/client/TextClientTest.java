@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.Describe;
@@ -30,6 +32,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.court.CourtCommands.Enroll;
+import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
@@ -52,6 +56,23 @@ class TextClientTest {
                 assertLinesMatch(List.of(parts.group(4)), List.of(reply), line);
                 request = reply.startsWith("OK request=") ? reply.replaceAll("OK request=| .*", "") : request;
             }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLongListOfMembersEndsWithTheNumberOfTheOmitted() throws UsageException {
+        try (TextGroup group = new TextGroup()) {
+            Client authority = group.client("authority");
+            int arbiters = new CourtReader(authority).members().size();
+            IntStream.range(0, 260 - arbiters)
+                    .mapToObj(i -> authority.submit(new Enroll(Identities.wellKnown("judge " + i).id())))
+                    .toList()
+                    .forEach(answer -> answer.join().orThrow());
+
+            List<String> rows = Splitter.on("; ").splitToList(group.run("alice", "members"));
+
+            assertEquals(List.of("omitted=4"), rows.subList(256, rows.size()));
         }
     }
 
