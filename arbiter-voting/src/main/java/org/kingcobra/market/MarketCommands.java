@@ -234,14 +234,14 @@ public final class MarketCommands {
     /** Asks for the oldest {@link MarketLimits#LISTED_REQUESTS} requests of a type that wait for a provider's reply. Only it and its party may ask. */
     public record ListOpenRequests(TypeId type, ClientId provider) implements Query<List<RequestId>> {}
 
-    /** Creates a topic that the client owns. */
+    /** Creates a topic that the client owns. {@link MessagingCommands} has its rights and its retention. */
     public record CreateTopic(String topic) implements Command<Done> {
         public CreateTopic {
             MarketArguments.name("topic", topic);
         }
     }
 
-    /** Deletes a topic that the client owns, with its messages. */
+    /** Deletes a topic with its messages and grants. Only the owner and the key of its party may send it. */
     public record DeleteTopic(String topic) implements Command<Done> {
         public DeleteTopic {
             MarketArguments.name("topic", topic);
@@ -256,7 +256,7 @@ public final class MarketCommands {
     public record PublishMessage(String topic, ByteString body, String type) implements Command<Long> {
         public PublishMessage {
             MarketArguments.name("topic", topic);
-            MarketArguments.body(body);
+            MessagingCommands.checkBody(body);
             MarketArguments.messageType(type);
         }
 
@@ -306,19 +306,24 @@ public final class MarketCommands {
     /**
      * Part of a topic.
      *
-     * @param nextNumber the number of the message that will be published next. Continue there, or after the last message if the page is full
+     * @param nextNumber where the next fetch continues. A page ends early once it holds {@link MarketLimits#PAGE_BYTES}
      */
     public record MessagePage(List<TopicMessage> messages, long nextNumber) {}
 
-    /** Creates a queue that the client owns, for 1 to {@link MarketLimits#QUEUE_ITEMS} items. */
+    /** Creates a queue that the client owns, for at most this many items. {@link MessagingCommands} has its rights and its batches. */
     public record CreateQueue(String queue, int capacityItems) implements Command<Done> {
         public CreateQueue {
             MarketArguments.name("queue", queue);
             MarketArguments.count("items", capacityItems, MarketLimits.QUEUE_ITEMS);
         }
+
+        /** Creates a queue that only the storage quotas of its senders limit. */
+        public CreateQueue(String queue) {
+            this(queue, MarketLimits.QUEUE_ITEMS);
+        }
     }
 
-    /** Deletes a queue that the client owns, with its items. */
+    /** Deletes a queue with its items and grants. Only the owner and the key of its party may send it. */
     public record DeleteQueue(String queue) implements Command<Done> {
         public DeleteQueue {
             MarketArguments.name("queue", queue);
@@ -329,14 +334,14 @@ public final class MarketCommands {
     public record Enqueue(String queue, ByteString body) implements Command<EnqueuedItem> {
         public Enqueue {
             MarketArguments.name("queue", queue);
-            MarketArguments.body(body);
+            MessagingCommands.checkBody(body);
         }
     }
 
     /**
      * The answer to {@link Enqueue}.
      *
-     * @param freeItems how many more items of this size the queue takes
+     * @param freeItems how many more items the queue's capacity allows
      */
     public record EnqueuedItem(long number, int freeItems) {}
 
@@ -411,7 +416,7 @@ public final class MarketCommands {
     /**
      * An item of a queue.
      *
-     * @param number its position in the order of arrival, from 1
+     * @param number its position in the order of arrival. No other item of a queue with that name ever has it
      * @param deliveries how often it was claimed; above 1, an earlier claim was not acknowledged
      */
     public record QueueItem(long number, ClientId publisher, int deliveries, ByteString body) {
@@ -423,13 +428,11 @@ public final class MarketCommands {
          */
         public QueueItem {
             MarketArguments.number("item", number);
-            MarketArguments.body(body);
+            MessagingCommands.checkBody(body);
             checkArgument(deliveries >= 0, "expected at least 0 deliveries, got %s", deliveries);
         }
 
-        QueueItem deliveredOnceMore() {
-            return new QueueItem(number, publisher, Math.addExact(deliveries, 1), body);
-        }
+        
     }
 
     /**

@@ -27,17 +27,20 @@ public final class MarketEvents {
     /**
      * One message of a topic, which is also the event's subject.
      *
-     * @param number counted within the topic from 1, without a gap
+     * @param number counted from 1 for each name of a topic. Only a disaster recovery leaves a gap
      * @param source the operation that published it; the operation numbers of one instance rise within a topic
      * @param type as its publisher has named it; empty if it has none
      */
     public record TopicMessage(long number, OperationId source, ByteString body, String type) {
         public TopicMessage {
             MarketArguments.number("message", number);
-            MarketArguments.body(body);
+            MessagingCommands.checkBody(body);
             MarketArguments.messageType(type);
         }
     }
+
+    /** A queue that had no ready item has one now. The subject is the queue's name. */
+    public record ItemsReady(String queue) {}
 
     /** A message with a type is also published as this event, for the listeners of that type alone. */
     public record TypedMessage(TopicMessage message) {

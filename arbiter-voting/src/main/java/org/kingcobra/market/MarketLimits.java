@@ -1,5 +1,6 @@
 package org.kingcobra.market;
 
+import java.time.Duration;
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.service.LeasedMap;
 
@@ -82,12 +83,20 @@ public final class MarketLimits {
     public static final int TOPICS = 1_024;
     public static final int SUBSCRIPTIONS_PER_CLIENT = 256;
     public static final int SUBSCRIPTIONS = 16_384;
-    /** The messages that each topic retains, within {@link #RETAINED_BYTES}, regardless of other topics. */
-    public static final int RETAINED_MESSAGES = 256;
+    /** The largest body of a message or an item. */
+    public static final int MESSAGE_BYTES = 256 << 10;
 
-    public static final int RETAINED_BYTES = 32 << 10;
-    /** The bytes that a message or a queue's item is charged beside its body. */
-    public static final int MESSAGE_OVERHEAD_BYTES = 128;
+    /** How long a topic keeps a message, unless its owner chooses another time. */
+    public static final Duration DEFAULT_RETENTION = Duration.ofDays(7);
+
+    public static final Duration RETENTION_MAX = Duration.ofDays(36_500);
+
+    /** An answer takes no further message or item once their bodies have this size. */
+    public static final int PAGE_BYTES = 512 << 10;
+
+    /** The most holders of a right in one answer. */
+    public static final int LISTED_GRANTS = 1_024;
+
     /** The most messages in one answer. */
     public static final int FETCH_MESSAGES = 256;
     /** The most message types that one fetch may ask for. */
@@ -96,11 +105,20 @@ public final class MarketLimits {
     public static final int QUEUES_PER_CLIENT = 16;
     public static final int QUEUES = 256;
     /** The largest capacity that a queue's owner may choose. */
-    public static final int QUEUE_ITEMS = 4_096;
-    /** The bytes that each queue can hold, regardless of other queues. */
-    public static final int QUEUE_BYTES = 64 << 10;
+    public static final int QUEUE_ITEMS = Integer.MAX_VALUE;
 
-    public static final int CLAIMS_PER_CLIENT = 256;
+    /** The most queues in one answer. */
+    public static final int LISTED_QUEUES = 100;
+
+    /** The most items that one command claims or names. */
+    public static final int BATCH_ITEMS = 256;
+
+    /** An item becomes a dead letter after this many failed deliveries, unless its queue's owner chooses another number. */
+    public static final int DEFAULT_DELIVERIES = 10;
+
+    /** The most items that one client holds, or has set to wait for a retry. */
+    public static final int CLAIMS_PER_CLIENT = 16_384;
+
     public static final long LEASE_MICROS_MAX = HOUR_MICROS;
 
     public static final int SUGGESTION_CHARACTERS = 4_096;
@@ -109,11 +127,6 @@ public final class MarketLimits {
     public static final int LISTED_SUGGESTIONS = 32;
 
     private MarketLimits() {}
-
-    /** The bytes that a message or an item counts for. */
-    static int occupiedBytes(ByteString body) {
-        return body.size() + MESSAGE_OVERHEAD_BYTES;
-    }
 
     static LeasedMap.Terms leases(int inAll, int perClient) {
         return new LeasedMap.Terms(inAll, perClient, Long.MAX_VALUE, GRACE_MICROS, /* sparesPermitted= */ true);

@@ -19,6 +19,7 @@ enum MarketReason implements Reason {
     SELLER_NEEDS_BOND("join the court with a bond before you sell"),
     PRICE_LIMIT("expected at most {0}"),
     TYPE_RECORDS_DIFFER("use the records with which {0} was defined, or another type number"),
+    RIGHT_MISSING("this client lacks the right {0} to {1}: its owner can grant it with GrantRight"),
     MAY_NOT_TRADE("client {0} may not trade"),
     TYPE_TERMS_DIFFER("the type's terms differ from those of the order: look it up again"),
     SIZE_LIMITS_DIFFER(

@@ -62,6 +62,10 @@ public enum MarketStatus {
     GOODS_TOO_LARGE,
 
     TOPIC_UNKNOWN,
+    /** A client outside the sender's party has, or had, a queue or topic of this name. Choose another name. */
+    NAME_TAKEN,
+    /** The owner of the queue or topic has not granted the client this right. */
+    RIGHT_NOT_GRANTED,
     TOPIC_ALREADY_EXISTS,
     NOT_SUBSCRIBED,
     ALREADY_SUBSCRIBED,
@@ -83,8 +87,12 @@ public enum MarketStatus {
     SUGGESTION_UNKNOWN,
     /** The suggestion was already decided, or was displaced. */
     SUGGESTION_ALREADY_DECIDED,
-    /** Only the creator may delete a type, a topic or a queue. */
+    /** The request is reserved for the owner of the type, topic or queue, and perhaps for its party. */
     NOT_THE_OWNER,
+    /** The group knows no such client or party. */
+    GRANTEE_UNKNOWN,
+    /** No such right was granted. The rights of the owner and the staff cannot be revoked. */
+    GRANT_UNKNOWN,
     /** A type cannot be deleted while somebody offers it. */
     TYPE_IS_OFFERED,
 

@@ -23,13 +23,21 @@ final class Quotas {
 
     /** Counts one more, or refuses as {@link MarketStatus#QUOTA_EXHAUSTED}. */
     void take(ClientId client) {
+        take(client, 1);
+    }
+
+    void take(ClientId client, int count) {
         int used = usedBy(client);
-        RefusedException.unless(used < limit, MarketStatus.QUOTA_EXHAUSTED);
-        counts.put(client, used + 1);
+        RefusedException.unless(count <= limit - used, MarketStatus.QUOTA_EXHAUSTED);
+        counts.put(client, used + count);
     }
 
     void giveBack(ClientId client) {
-        int left = usedBy(client) - 1;
+        giveBack(client, 1);
+    }
+
+    void giveBack(ClientId client, int count) {
+        int left = usedBy(client) - count;
         check(left >= 0, "%s gives back more than it took", client);
         if (left == 0) {
             counts.remove(client);

@@ -1,5 +1,27 @@
 package org.kingcobra.market;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.Tag;
+import org.kingcobra.market.MessagingCommands.RetryItems;
+import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
+import org.kingcobra.market.MessagingCommands.QueueBacklog;
+import java.util.Optional;
+import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import java.util.stream.LongStream;
+import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.ListDeadLetters;
+import java.util.stream.IntStream;
+import java.time.Instant;
+import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
+import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.ClaimedItems;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.bft.internal.storage.state.StorageBudget;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.market.MarketBench.BELLA;
 import static org.kingcobra.market.MarketBench.BORIS;
@@ -25,6 +47,8 @@ import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MarketEvents.Removal;
 
 class QueueTest {
+    private static final Duration LEASE = Duration.ofSeconds(30);
+
     private final MarketBench bench = MarketBench.empty();
     private final Client bella = bench.client(BELLA);
     private final Client boris = bench.client(BORIS);
@@ -79,7 +103,7 @@ class QueueTest {
 
     @Test
     void aLeaseThatExpiredButWasNotYetSweptTakesNoAcknowledgment() {
-        int each = MarketLimits.CLAIMS_PER_CLIENT;
+        int each = MarketLimits.BATCH_ITEMS;
         int queues = 16; // Their leases end together, and need more work than one clock reading may do.
         for (int i = 0; i < queues; i++) {
             Identity worker = i == queues - 1 ? BORIS : ServiceHarness.identity("worker " + i);
@@ -98,32 +122,162 @@ class QueueTest {
     }
 
     @Test
+    @Tag("full")
     void oneClientCannotClaimEverything() {
-        done(bella.submit(new CreateQueue("work", 3_000)));
-        for (int i = 0; i <= MarketLimits.CLAIMS_PER_CLIENT; i++) {
-            done(bella.submit(new Enqueue("work", bytes("x"))));
+        done(bella.submit(new CreateQueue("work")));
+        for (int i = 0; i < MarketLimits.CLAIMS_PER_CLIENT / MarketLimits.BATCH_ITEMS; i++) {
+            bench.repeat(BELLA, MarketLimits.BATCH_ITEMS, new Enqueue("work", bytes("x")));
+            boris.call(new ClaimItems("work", MarketLimits.BATCH_ITEMS, LEASE));
         }
-        for (int i = 0; i < MarketLimits.CLAIMS_PER_CLIENT; i++) {
-            done(boris.submit(new ClaimItem("work", 5)));
-        }
+        done(bella.submit(new Enqueue("work", bytes("x"))));
+
         bench.refused(MarketStatus.QUOTA_EXHAUSTED, () -> boris.submit(new ClaimItem("work", 5)));
         done(bella.submit(new ClaimItem("work", 5)));
     }
 
     @Test
-    void everyQueueKeepsItsCapacityWhenTheOthersAreFull() {
-        ByteString large = ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES]);
-        int fit = MarketLimits.QUEUE_BYTES / (MarketLimits.BODY_BYTES + MarketLimits.MESSAGE_OVERHEAD_BYTES);
-        done(bella.submit(new CreateQueue("work", MarketLimits.QUEUE_ITEMS)));
-        for (int i = 1; i <= fit; i++) {
-            assertEquals(fit - i, done(bella.submit(new Enqueue("work", large))).freeItems());
+    void theLargestItemsPassInBatchesThatFitAnAnswer() {
+        ByteString large = ByteString.copyFrom(new byte[MarketLimits.MESSAGE_BYTES]);
+        bella.call(new CreateQueue("work"));
+        IntStream.range(0, 5).forEach(i -> bella.call(new Enqueue("work", large)));
+
+        ClaimedItems first = boris.call(new ClaimItems("work", 5, LEASE));
+
+        assertEquals(List.of(large, large), first.items().stream().map(QueueItem::body).toList());
+        assertTrue(first.hasMore());
+        assertEquals(List.of(), boris.call(new AcknowledgeItems("work", List.of(1L, 2L))));
+        assertThrows(IllegalArgumentException.class, () -> new Enqueue("work", large.concat(bytes("x"))));
+    }
+
+    @Test
+    void aBatchCommandAppliesToTheHeldItemsAndNamesTheOthers() {
+        fill(5);
+        boris.call(new ClaimItems("work", 3, LEASE));
+        bella.call(new ClaimItems("work", 1, LEASE));
+
+        assertEquals(List.of(4L, 5L, 9L), boris.call(new AcknowledgeItems("work", List.of(1L, 1L, 4L, 5L, 9L))));
+        assertEquals(List.of(1L), boris.call(new GiveBackItems("work", List.of(1L, 3L))));
+
+        assertEquals(
+                List.of(new QueueItem(3, BELLA.id(), 1, bytes("x")), new QueueItem(5, BELLA.id(), 1, bytes("x"))),
+                bella.call(new ClaimItems("work", 9, LEASE)).items());
+        assertEquals(4, bella.call(new LookUpQueue("work")).claimed());
+    }
+
+    @Test
+    void anExtendedLeaseOutlastsTheOthersOfItsClaim() {
+        fill(2);
+        boris.call(new ClaimItems("work", 2, LEASE));
+        bench.harness.advance(LEASE.dividedBy(2));
+        boris.call(new ExtendLeases("work", List.of(1L), LEASE));
+        bench.harness.advance(LEASE.dividedBy(2));
+
+        assertEquals(List.of(2L), claimAll());
+        assertEquals(List.of(), boris.call(new AcknowledgeItems("work", List.of(1L))));
+    }
+
+    @Test
+    void aRetriedItemWaitsForItsDelayAndBelongsToNobody() {
+        fill(1);
+        claimAll();
+        boris.call(new RetryItems("work", List.of(1L), Duration.ofSeconds(5)));
+
+        bench.refused(MarketStatus.ITEM_NOT_CLAIMED, () -> boris.submit(new Acknowledge("work", 1)));
+        assertEquals(List.of(), claimAll());
+        bench.harness.advance(Duration.ofSeconds(5));
+        assertEquals(List.of(1L), claimAll());
+    }
+
+    @Test
+    void anItemThatCrashesItsWorkerBecomesADeadLetterWithoutTheRestOfItsBatch() {
+        fill(3);
+        int crashes = 0;
+        for (List<Long> batch = claimAll(); batch.contains(1L); batch = claimAll()) {
+            assertEquals(crashes++ < MarketLimits.DEFAULT_DELIVERIES / 2 ? 3 : 1, batch.size());
+            bench.harness.advance(LEASE);
         }
-        bench.refused(MarketStatus.QUEUE_FULL, () -> boris.submit(new Enqueue("work", large)));
-        done(boris.submit(new CreateQueue("play", MarketLimits.QUEUE_ITEMS)));
-        assertEquals(fit - 1, done(boris.submit(new Enqueue("play", large))).freeItems());
-        done(boris.submit(new ClaimItem("work", 5)));
-        done(boris.submit(new Acknowledge("work", 1)));
-        done(boris.submit(new Enqueue("work", large)));
+
+        assertEquals(MarketLimits.DEFAULT_DELIVERIES, crashes);
+        assertEquals(List.of(new QueueItem(1, BELLA.id(), crashes, bytes("x"))), bella.call(new ListDeadLetters("work", 0)));
+        assertEquals(List.of(3L), claimAll());
+        assertEquals(List.of(), boris.call(new AcknowledgeItems("work", List.of(2L, 3L))));
+    }
+
+    @Test
+    void theOwnerRequeuesAndDiscardsDeadLetters() {
+        fill(3);
+        bella.call(new ConfigureQueue("work", Optional.empty(), Optional.of(1)));
+        boris.call(new ClaimItems("work", 2, LEASE));
+        boris.call(new RetryItems("work", List.of(1L, 2L), LEASE));
+        assertEquals(2, bella.call(new LookUpQueue("work")).deadLetters());
+        assertEquals(1, bella.call(new ListDeadLetters("work", 1)).size());
+        bench.refused(MarketStatus.NOT_THE_OWNER, () -> boris.submit(new DiscardDeadLetters("work", List.of(1L))));
+
+        assertEquals(List.of(3L), bella.call(new DiscardDeadLetters("work", List.of(1L, 3L))));
+        assertEquals(List.of(1L), bella.call(new RequeueDeadLetters("work", List.of(1L, 2L))));
+
+        assertEquals(new QueueItem(2, BELLA.id(), 1, bytes("x")), boris.call(new ClaimItem("work", 5)).item());
+        assertEquals(0, bella.call(new LookUpQueue("work")).deadLetters());
+    }
+
+    @Test
+    void theBacklogFollowsTheOldestItemThatIsNotAcknowledged() {
+        fill(1);
+        Instant first = bench.harness.agreedTime();
+        bench.harness.advance(Duration.ofMinutes(1));
+        bella.call(new Enqueue("work", bytes("x")));
+        bella.call(new CreateQueue("empty"));
+        boris.call(new ClaimItems("work", 1, LEASE));
+
+        assertEquals(
+                List.of(
+                        new QueueBacklog("work", BELLA.id(), false, 1, 1, 0, Optional.of(first)),
+                        new QueueBacklog("empty", BELLA.id(), false, 0, 0, 0, Optional.empty())),
+                bella.call(new ListQueues()));
+        boris.call(new Acknowledge("work", 1));
+        assertEquals(Optional.of(first.plusSeconds(60)), bella.call(new LookUpQueue("work")).oldest());
+        assertEquals(List.of(), boris.call(new ListQueues()));
+    }
+
+    @Test
+    void tenThousandItemsWaitForTheirWorkerAndArriveInOrder() {
+        fill(10_000);
+        List<Long> arrived = new ArrayList<>();
+        for (List<Long> batch = claimAll(); !batch.isEmpty(); batch = claimAll()) {
+            arrived.addAll(batch);
+            boris.call(new AcknowledgeItems("work", batch));
+        }
+
+        assertEquals(LongStream.rangeClosed(1, 10_000).boxed().toList(), arrived);
+    }
+
+    @Test
+    void aLongQueueIsDeletedGraduallyAndItsSuccessorSeesNothingOfIt() {
+        StorageBudget storage = bench.harness.unwrap(BatchExecutor.class).storage();
+        long before = storage.usedBytes();
+        fill(3_000);
+        claimAll();
+        bella.call(new DeleteQueue("work"));
+        bella.call(new CreateQueue("work"));
+
+        assertEquals(List.of(), claimAll());
+        assertEquals(3_001, bella.call(new Enqueue("work", bytes("new"))).number());
+        bench.harness.advance(LEASE);
+        assertEquals(List.of(3_001L), claimAll());
+        assertTrue(storage.usedBytes() - before < 4_000, "the old items take " + (storage.usedBytes() - before));
+    }
+
+    private void fill(int items) {
+        bella.call(new CreateQueue("work"));
+        for (int left = items; left > 0; left -= 500) {
+            bench.repeat(BELLA, Math.min(left, 500), new Enqueue("work", bytes("x")));
+        }
+    }
+
+    private List<Long> claimAll() {
+        return boris.call(new ClaimItems("work", MarketLimits.BATCH_ITEMS, LEASE)).items().stream()
+                .map(QueueItem::number)
+                .toList();
     }
 
     @Test
@@ -139,7 +293,7 @@ class QueueTest {
         done(boris.submit(new CreateQueue("work", 3)));
         bench.refused(MarketStatus.QUEUE_EMPTY, () -> boris.submit(new ClaimItem("work", 5)));
         bench.harness.advanceTo(START + 5);
-        assertEquals(1, done(boris.submit(new Enqueue("work", bytes("new")))).number());
+        assertEquals(3, done(boris.submit(new Enqueue("work", bytes("new")))).number());
     }
 
     @Test

@@ -1,5 +1,10 @@
 package org.kingcobra.market;
 
+import org.kingcobra.market.MessagingCommands.StorePosition;
+import org.kingcobra.market.MessagingCommands.SetRetention;
+import org.kingcobra.market.MessagingCommands.LookUpPosition;
+import java.util.stream.IntStream;
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.kingcobra.market.MarketBench.BELLA;
@@ -143,28 +148,94 @@ class TopicTest {
     }
 
     @Test
-    void retentionIsBoundedInMessagesAndTheRefusalGivesTheOldest() {
-        done(bella.submit(new CreateTopic("news")));
-        done(boris.submit(new Subscribe("news")));
-        publish(MarketLimits.RETAINED_MESSAGES + 3, ByteString.EMPTY);
-        bench.refused(MarketStatus.MESSAGE_NO_LONGER_RETAINED, () -> boris.submit(new FetchMessages("news", 3, 1)));
-        assertEquals("4", boris.submit(new FetchMessages("news", 3, 1)).join().explanation());
-        MessagePage page = done(boris.submit(new FetchMessages("news", 4, MarketLimits.FETCH_MESSAGES)));
-        assertEquals(
-                LongStream.range(4, 4 + MarketLimits.FETCH_MESSAGES).boxed().toList(),
-                page.messages().stream().map(TopicMessage::number).toList());
+    void aSubscriberThatIsAwayForANightMissesNothing() {
+        bella.call(new CreateTopic("news"));
+        long next = boris.call(new Subscribe("news"));
+        for (int i = 0; i < 480; i++) {
+            publish(1, bytes("x".repeat(200)));
+            bench.harness.advance(Duration.ofMinutes(1));
+        }
+
+        MessagePage first = boris.call(new FetchMessages("news", next, MarketLimits.FETCH_MESSAGES));
+
+        assertEquals(MarketLimits.FETCH_MESSAGES, first.messages().size());
+        assertEquals(LongStream.rangeClosed(257, 480).boxed().toList(), numbers(first.nextNumber(), 256));
     }
 
     @Test
-    void retentionIsBoundedInBytes() {
-        done(bella.submit(new CreateTopic("news")));
-        done(boris.submit(new Subscribe("news")));
-        ByteString large = ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES]);
-        int fit = MarketLimits.RETAINED_BYTES / (MarketLimits.BODY_BYTES + MarketLimits.MESSAGE_OVERHEAD_BYTES);
-        publish(fit + 1, large);
-        bench.refused(MarketStatus.MESSAGE_NO_LONGER_RETAINED, () -> boris.submit(new FetchMessages("news", 1, 1)));
-        MessagePage page = done(boris.submit(new FetchMessages("news", 2, MarketLimits.FETCH_MESSAGES)));
-        assertEquals(fit, page.messages().size());
+    void aMessageStaysForSevenDaysOfRunningTimeAndTheRefusalGivesTheOldest() {
+        bella.call(new CreateTopic("news"));
+        boris.call(new Subscribe("news"));
+        publish(3, ByteString.EMPTY);
+        bench.harness.advance(Duration.ofDays(1));
+        publish(1, ByteString.EMPTY);
+        bench.harness.advanceTo(bench.harness.agreedTime().plus(Duration.ofDays(30)));
+
+        bench.harness.advance(Duration.ofDays(6));
+        assertEquals(List.of(1L, 2L, 3L, 4L), numbers(1, 10));
+        bench.harness.advance(Duration.ofMinutes(1));
+        bench.refused(MarketStatus.MESSAGE_NO_LONGER_RETAINED, () -> boris.submit(new FetchMessages("news", 3, 1)));
+        assertEquals("4", boris.submit(new FetchMessages("news", 3, 1)).join().explanation());
+        assertEquals(List.of(4L), numbers(4, 10));
+        bench.harness.advance(Duration.ofDays(1));
+        assertEquals("5", boris.submit(new FetchMessages("news", 4, 1)).join().explanation());
+    }
+
+    @Test
+    void theOwnersRetentionAppliesToTheMessagesThatTheTopicHas() {
+        bella.call(new CreateTopic("news"));
+        boris.call(new Subscribe("news"));
+        IntStream.range(0, 5).forEach(i -> bench.repeat(BELLA, 500, new PublishMessage("news", bytes("x"))));
+        bench.refused(MarketStatus.NOT_THE_OWNER, () -> boris.submit(new SetRetention("news", Duration.ofSeconds(1))));
+
+        bella.call(new SetRetention("news", Duration.ofDays(30)));
+        bench.harness.advance(Duration.ofDays(29));
+        assertEquals(List.of(1L), numbers(1, 1));
+        bella.call(new SetRetention("news", Duration.ofHours(1)));
+        bench.harness.advance(Duration.ofSeconds(1));
+        assertEquals("2501", boris.submit(new FetchMessages("news", 1, 1)).join().explanation());
+    }
+
+    @Test
+    void aPageThatEndsForItsBytesSaysWhereToContinue() {
+        bella.call(new CreateTopic("news"));
+        boris.call(new Subscribe("news"));
+        ByteString large = ByteString.copyFrom(new byte[MarketLimits.MESSAGE_BYTES]);
+        IntStream.range(0, 3).forEach(i -> bella.call(new PublishMessage("news", large, "scan")));
+
+        for (Set<String> types : List.of(Set.<String>of(), Set.of("scan"))) {
+            MessagePage page = boris.call(new FetchMessages("news", 1, 10, types));
+            assertEquals(2, page.messages().size());
+            assertEquals(3, page.nextNumber());
+        }
+    }
+
+    @Test
+    void aRecreatedTopicContinuesItsNumbersSoItsSubscribersSkipNothing() {
+        bella.call(new CreateTopic("news"));
+        boris.call(new Subscribe("news"));
+        IntStream.range(0, 3).forEach(i -> bench.repeat(BELLA, 500, new PublishMessage("news", bytes("old"))));
+        bella.call(new DeleteTopic("news"));
+        bella.call(new CreateTopic("news"));
+        publish(2, bytes("new"));
+
+        bench.refused(MarketStatus.MESSAGE_NO_LONGER_RETAINED, () -> boris.submit(new FetchMessages("news", 1_500, 9)));
+        bench.harness.advance(Duration.ofSeconds(1));
+        assertEquals(List.of(1_501L, 1_502L), numbers(1_501, 10));
+    }
+
+    @Test
+    void aStoredPositionBeginsAtTheSubscriptionAndNeverPassesTheEnd() {
+        bella.call(new CreateTopic("news"));
+        publish(2, bytes("x"));
+        boris.call(new Subscribe("news"));
+        publish(2, bytes("x"));
+        assertEquals(3, boris.call(new LookUpPosition("news")));
+
+        boris.call(new StorePosition("news", 99));
+
+        assertEquals(5, boris.call(new LookUpPosition("news")));
+        bench.refused(MarketStatus.NOT_SUBSCRIBED, () -> bella.submit(new StorePosition("news", 1)));
     }
 
     @Test
@@ -195,9 +266,8 @@ class TopicTest {
         done(boris.submit(new Unsubscribe("news")));
         bench.refused(MarketStatus.TOPIC_UNKNOWN, () -> boris.submit(new Unsubscribe("news")));
         done(boris.submit(new CreateTopic("news")));
-        assertEquals(1, done(bella.submit(new Subscribe("news"))));
-        assertEquals(
-                List.of(), done(bella.submit(new FetchMessages("news", 1, 10))).messages());
+        assertEquals(2, done(bella.submit(new Subscribe("news"))));
+        assertEquals(List.of(), done(bella.submit(new FetchMessages("news", 2, 10))).messages());
     }
 
     @Test

@@ -1,5 +1,9 @@
 package org.kingcobra.bench.cost;
 
+import java.util.stream.LongStream;
+import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import java.time.Duration;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
@@ -164,7 +168,7 @@ public final class MarketCosts {
                     asked(
                             replica,
                             BOB,
-                            MarketLimits.RETAINED_MESSAGES,
+                            MarketLimits.FETCH_MESSAGES,
                             i -> new PublishMessage(name, ByteString.EMPTY));
                 }
                 return commands(64, i -> new DeleteTopic("t" + i));
@@ -189,7 +193,7 @@ public final class MarketCosts {
             .add("fetch", replica -> {
                 asked(replica, EVE, 1, i -> new CreateTopic("t"));
                 asked(replica, EVE, 1, i -> new Subscribe("t"));
-                asked(replica, BOB, MarketLimits.RETAINED_MESSAGES, i -> new PublishMessage("t", ByteString.EMPTY));
+                asked(replica, BOB, MarketLimits.FETCH_MESSAGES, i -> new PublishMessage("t", ByteString.EMPTY));
                 return commands(MANY, i -> new FetchMessages("t", 1, MarketLimits.FETCH_MESSAGES));
             })
             .add("create queue, all taken", replica -> {
@@ -212,6 +216,13 @@ public final class MarketCosts {
                 asked(replica, EVE, 1, i -> queue("q"));
                 asked(replica, BOB, 512, i -> new Enqueue("q", ByteString.EMPTY));
                 return commands(MANY, i -> claim());
+            })
+            .add("claim and give back batches", replica -> {
+                asked(replica, EVE, 1, i -> queue("q"));
+                asked(replica, BOB, 256, i -> new Enqueue("q", LARGE.substring(0, 2_000)));
+                List<Long> all = LongStream.rangeClosed(1, 256).boxed().toList();
+                return commands(
+                        256, i -> i % 2 == 0 ? new ClaimItems("q", 256, Duration.ofHours(1)) : new GiveBackItems("q", all));
             })
             .add("acknowledge", replica -> {
                 asked(replica, EVE, 1, i -> queue("q"));

@@ -49,6 +49,16 @@ record QueryReader(
     }
 
     @Override
+    public boolean isStaffOf(ClientId other) {
+        return env.state().parties.isStaffOf(client, other);
+    }
+
+    @Override
+    public boolean isInOpenGroup() {
+        return !env.state().permitted.isRestricted();
+    }
+
+    @Override
     public boolean hasRoleOf(ClientId key) {
         return client.equals(env.state().permitted.roleHolder(key));
     }

@@ -190,6 +190,15 @@ public final class PartyKeys implements Accounts {
                         : partyOf(reader).isPresent());
     }
 
+    /** See {@link Requester#isStaffOf}. */
+    public boolean isStaffOf(ClientId reader, ClientId client) {
+        boolean isStaff = viewsParty(reader)
+                || permits.find(reader)
+                        .filter(permit -> permit.state() == Permit.State.PERMITTED && permit.role() == Permit.Role.CLIENT)
+                        .isPresent();
+        return isStaff && (partyCount() == 0 || partyOf(reader).equals(ownerOf(client)));
+    }
+
     /** Whether a client has the role of a viewer. An office in the authority overrides that role. */
     public boolean isViewer(ClientId client) {
         return permits.find(client)

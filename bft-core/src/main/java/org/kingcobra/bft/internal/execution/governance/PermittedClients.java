@@ -78,7 +78,7 @@ public final class PermittedClients {
     }
 
     /** Whether the group serves only the clients that have a permit. */
-    boolean isRestricted() {
+    public boolean isRestricted() {
         return policy.get().getRestricted();
     }
 

@@ -1,0 +1,157 @@
+package org.kingcobra.market;
+
+import java.util.TreeSet;
+import java.util.TreeMap;
+import org.kingcobra.bft.service.TimerId;
+import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.market.MarketCommands.QueueItem;
+import java.util.Optional;
+import java.util.Map;
+import java.util.List;
+import org.kingcobra.bft.service.Invocation;
+import java.time.Duration;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.market.MessagingCommands.ClaimedItems;
+import java.util.ArrayList;
+import org.kingcobra.market.QueueStore.Delivery;
+import org.kingcobra.market.QueueStore.OpenQueue;
+/**
+ * Tracks which worker holds which items, and until when. The items that are leased together form one <em>claim</em> with one timer.
+ *
+ * <p>No quota refuses a claim, because only workers can make room in a full one. {@link MarketLimits#CLAIMS_PER_CLIENT} limits them instead.
+ */
+final class Claims {
+    /** @param isHeld false if the claimant has given up the items, which wait for a retry */
+    private record ItemClaim(
+            String queue, long queueId, ClientId claimant, boolean isHeld, TimerId end, List<Long> numbers) {
+        ItemClaim without(Set<Long> released) {
+            List<Long> rest = numbers.stream().filter(number -> !released.contains(number)).toList();
+            return new ItemClaim(queue, queueId, claimant, isHeld, end, rest);
+        }
+    }
+
+    private record ClaimEnd(long claim) {}
+
+    private final Definition service;
+    private final QueueStore store;
+    private final ServiceMap<Long, ItemClaim> claims;
+    private final Quotas itemsOfClients;
+
+    Claims(Definition service, QueueStore store) {
+        this.service = service;
+        this.store = store;
+        claims = service.since(2).map("item-claims", Long.class, ItemClaim.class);
+        itemsOfClients = new Quotas(service, "claims-of-clients", MarketLimits.CLAIMS_PER_CLIENT);
+        service.since(2).timer(ClaimEnd.class, (end, call) -> expire(end.claim, call));
+    }
+
+    /** Leases the first ready items to the current client. Refuses if it holds too many already. */
+    ClaimedItems claim(OpenQueue queue, int most, long leaseMicros, Invocation call) {
+        int room = MarketLimits.CLAIMS_PER_CLIENT - itemsOfClients.usedBy(call.client());
+        call.require(room > 0, MarketStatus.QUOTA_EXHAUSTED);
+        return call.withoutQuota(() -> {
+            long id = call.nextId();
+            ClaimedItems claimed = queue.take(id, Math.min(most, room));
+            add(id, queue, claimed.items().stream().map(QueueItem::number).toList(), Term.held(leaseMicros), call);
+            return claimed;
+        });
+    }
+
+    /** How long a claim lasts, and whether its claimant holds the items meanwhile. */
+    record Term(long micros, boolean isHeld) {
+        static Term held(long micros) {
+            return new Term(micros, /* isHeld= */ true);
+        }
+    }
+
+    /** Puts items that the current client has just released into a new claim. */
+    void renew(OpenQueue queue, List<Delivery> deliveries, Term term, Invocation call) {
+        if (!deliveries.isEmpty()) {
+            MarketService.onAccountOf(call.client(), call, () -> {
+                long id = call.nextId();
+                deliveries.forEach(delivery -> queue.lease(id, delivery));
+                add(id, queue, deliveries.stream().map(Delivery::number).toList(), term, call);
+            });
+        }
+    }
+
+    private void add(long id, OpenQueue queue, List<Long> numbers, Term term, Invocation call) {
+        TimerId end = call.advanced().afterRunningMicros(term.micros, new ClaimEnd(id));
+        claims.put(id, new ItemClaim(queue.name(), queue.id(), call.client(), term.isHeld, end, numbers));
+        itemsOfClients.take(call.client(), numbers.size());
+    }
+
+    /** Takes over a lease that counts for its claimant already. If no time is left, the item is ready again. */
+    void restore(OpenQueue queue, Delivery delivery, ClientId claimant, Duration left, Invocation call) {
+        itemsOfClients.giveBack(claimant);
+        long micros = TimeUnit.MICROSECONDS.convert(left);
+        if (micros > 0) {
+            renew(queue, List.of(delivery), Term.held(micros), call.advanced().onBehalfOf(claimant));
+        } else {
+            queue.putBack(delivery, call);
+        }
+    }
+
+    /** The reason why the current client does not hold an item; empty if it does. */
+    Optional<MarketStatus> obstacle(OpenQueue queue, long number, Invocation call) {
+        return queue.leaseOf(number)
+                .map(lease -> obstacle(claims.get(lease.claim()).orElseThrow(), call))
+                .orElse(Optional.of(MarketStatus.ITEM_NOT_CLAIMED));
+    }
+
+    private Optional<MarketStatus> obstacle(ItemClaim claim, Invocation call) {
+        if (!claim.isHeld) {
+            return Optional.of(MarketStatus.ITEM_NOT_CLAIMED);
+        } else if (!claim.claimant.equals(call.client())) {
+            return Optional.of(MarketStatus.NOT_THE_CLAIMANT);
+        }
+        boolean isValid = service.dueTime(claim.end).filter(call.now()::isBefore).isPresent();
+        return isValid ? Optional.empty() : Optional.of(MarketStatus.LEASE_LAPSED);
+    }
+
+    /** Ends the leases of those items that the current client holds. The caller must give each a new state. */
+    List<Delivery> release(OpenQueue queue, List<Long> numbers, Invocation call) {
+        Map<Long, Set<Long>> byClaim = new TreeMap<>();
+        for (long number : numbers) {
+            queue.leaseOf(number)
+                    .ifPresent(lease -> byClaim.computeIfAbsent(lease.claim(), id -> new TreeSet<>()).add(number));
+        }
+        List<Delivery> released = new ArrayList<>();
+        byClaim.forEach((id, wanted) -> {
+            ItemClaim claim = claims.get(id).orElseThrow();
+            if (obstacle(claim, call).isEmpty()) {
+                wanted.forEach(number -> released.add(queue.endLease(number)));
+                shrink(id, claim.without(wanted), call);
+            }
+        });
+        if (!released.isEmpty()) {
+            itemsOfClients.giveBack(call.client(), released.size());
+        }
+        return released;
+    }
+
+    private void shrink(long id, ItemClaim rest, Invocation call) {
+        if (rest.numbers.isEmpty()) {
+            claims.remove(id);
+            call.cancel(rest.end);
+        } else {
+            claims.put(id, rest);
+        }
+    }
+
+    private void expire(long id, Invocation call) {
+        ItemClaim claim = claims.remove(id).orElseThrow();
+        itemsOfClients.giveBack(claim.claimant, claim.numbers.size());
+        Optional<OpenQueue> found = store.open(claim.queue).filter(queue -> queue.id() == claim.queueId);
+        if (found.isEmpty()) {
+            claim.numbers.forEach(number -> store.dropLease(claim.queueId, number));
+            return;
+        }
+        OpenQueue queue = found.get();
+        claim.numbers.forEach(number -> queue.fail(queue.endLease(number), /* hasExpired= */ claim.isHeld, call));
+        queue.save(call);
+    }
+}

@@ -1,0 +1,238 @@
+package org.kingcobra.market;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.market.MarketCommands.QueueItem;
+import org.kingcobra.bft.Query;
+import java.util.Optional;
+import java.util.List;
+import java.time.Instant;
+import java.time.Duration;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.model.ClientId;
+import com.google.protobuf.ByteString;
+/**
+ * The requests for access rights, batches, dead letters, retention and stored positions of queues and topics. The basic requests are in
+ * {@link MarketCommands}. A constructor throws an {@link IllegalArgumentException} for an argument outside the {@link MarketLimits}.
+ */
+public final class MessagingCommands {
+    private MessagingCommands() {}
+
+    /** A right to a queue or a topic. The owner and the staff of its party have all rights. In an open group, everybody has. */
+    public enum Right {
+        /** Adds items to a queue. */
+        ENQUEUE,
+        /** Reads the items of a queue, and removes them. */
+        CLAIM,
+        /** Adds messages to a topic. */
+        PUBLISH,
+        /** Reads all retained messages of a topic. */
+        SUBSCRIBE
+    }
+
+    /** The holder of a granted right. */
+    public sealed interface Grantee {
+        /** One client. */
+        record OneClient(ClientId client) implements Grantee {}
+
+        /** The staff of a party. This excludes its customers, because anybody can become one. */
+        record PartyStaff(String party) implements Grantee {}
+
+        /** All clients of the group. */
+        record Everybody() implements Grantee {}
+    }
+
+    /** Grants a right to the queue or topic of this name. Only the owner and the key of its party may send it. */
+    public record GrantRight(String name, Right right, Grantee grantee) implements Command<Done> {
+        public GrantRight {
+            MarketArguments.name("queue or topic", name);
+        }
+    }
+
+    /** Ends exactly this grant, or is refused as {@link MarketStatus#GRANT_UNKNOWN}. A client keeps what other grants give it. */
+    public record RevokeRight(String name, Right right, Grantee grantee) implements Command<Done> {
+        public RevokeRight {
+            MarketArguments.name("queue or topic", name);
+        }
+    }
+
+    /** Asks for at most {@link MarketLimits#LISTED_GRANTS} holders of a right. Only the owner and the staff of its party may ask. */
+    public record ListGrantees(String name, Right right, Optional<Grantee> after) implements Query<List<Grantee>> {
+        public ListGrantees {
+            MarketArguments.name("queue or topic", name);
+        }
+    }
+
+    /**
+     * Changes those settings of a queue that are present. Only the owner and the key of its party may send it.
+     *
+     * @param capacityItems the most items, without dead letters. A queue that has more keeps them
+     * @param deliveriesMax an item becomes a dead letter when this many deliveries have ended without an acknowledgment
+     */
+    public record ConfigureQueue(String queue, Optional<Integer> capacityItems, Optional<Integer> deliveriesMax)
+            implements Command<Done> {
+        public ConfigureQueue {
+            MarketArguments.name("queue", queue);
+            capacityItems.ifPresent(items -> MarketArguments.count("items", items, MarketLimits.QUEUE_ITEMS));
+            deliveriesMax.ifPresent(most -> MarketArguments.count("deliveries", most, Integer.MAX_VALUE));
+        }
+    }
+
+    /** Leases the first ready items, up to {@link MarketLimits#BATCH_ITEMS}, for at most an hour. An empty queue gives none. */
+    public record ClaimItems(String queue, int most, Duration lease) implements Command<ClaimedItems> {
+        public ClaimItems {
+            MarketArguments.name("queue", queue);
+            MarketArguments.count("items", most, MarketLimits.BATCH_ITEMS);
+            MarketArguments.lease(TimeUnit.MICROSECONDS.convert(lease));
+        }
+    }
+
+    /**
+     * Leased items, in their order of arrival. A batch ends early once it holds {@link MarketLimits#PAGE_BYTES}.
+     *
+     * @param hasMore whether further items are ready. Otherwise {@link MarketEvents.ItemsReady} announces the next one
+     * @param isSuspect whether the only item has used half of its deliveries, and its last lease has expired. It may crash a worker,
+     *     so handle it while you hold no other item
+     */
+    public record ClaimedItems(List<QueueItem> items, boolean hasMore, boolean isSuspect) {}
+
+    /** Removes items that the client holds. It answers with the numbers that the client does not hold, as after the end of their lease. */
+    public record AcknowledgeItems(String queue, List<Long> numbers) implements Command<List<Long>> {
+        public AcknowledgeItems {
+            numbers = batch(queue, numbers);
+        }
+    }
+
+    /** Lets the leases of items end this long from now. It answers like {@link AcknowledgeItems}. */
+    public record ExtendLeases(String queue, List<Long> numbers, Duration lease) implements Command<List<Long>> {
+        public ExtendLeases {
+            numbers = batch(queue, numbers);
+            MarketArguments.lease(TimeUnit.MICROSECONDS.convert(lease));
+        }
+    }
+
+    /**
+     * Ends the failed deliveries of items, which become ready again after a delay of at most an hour. After its last delivery, an item
+     * becomes a dead letter at once. It answers like {@link AcknowledgeItems}.
+     */
+    public record RetryItems(String queue, List<Long> numbers, Duration delay) implements Command<List<Long>> {
+        public RetryItems {
+            numbers = batch(queue, numbers);
+            if (!delay.isZero()) {
+                MarketArguments.lease(TimeUnit.MICROSECONDS.convert(delay));
+            }
+        }
+    }
+
+    /** Gives back items that the client has not tried, so this delivery does not count. It answers like {@link AcknowledgeItems}. */
+    public record GiveBackItems(String queue, List<Long> numbers) implements Command<List<Long>> {
+        public GiveBackItems {
+            numbers = batch(queue, numbers);
+        }
+    }
+
+    /**
+     * Asks for the next dead letters, within the limits of a batch. The list has ended when an answer is empty. Only the owner and the
+     * staff of its party may read, requeue and discard dead letters.
+     */
+    public record ListDeadLetters(String queue, long afterNumber) implements Query<List<QueueItem>> {
+        public ListDeadLetters {
+            MarketArguments.name("queue", queue);
+        }
+    }
+
+    /** Makes dead letters ready at their old positions, with no deliveries. It answers with the numbers that are not dead letters. */
+    public record RequeueDeadLetters(String queue, List<Long> numbers) implements Command<List<Long>> {
+        public RequeueDeadLetters {
+            numbers = batch(queue, numbers);
+        }
+    }
+
+    /** Deletes dead letters. It answers with the numbers that are not dead letters. */
+    public record DiscardDeadLetters(String queue, List<Long> numbers) implements Command<List<Long>> {
+        public DiscardDeadLetters {
+            numbers = batch(queue, numbers);
+        }
+    }
+
+    /** Asks for the backlog of a queue to which the client has a right. */
+    public record LookUpQueue(String queue) implements Query<QueueBacklog> {
+        public LookUpQueue {
+            MarketArguments.name("queue", queue);
+        }
+    }
+
+    /**
+     * Asks for the {@link MarketLimits#LISTED_QUEUES} queues of the client's party that most need attention. The queues of its staff
+     * come before those of customers. Among each, those with dead letters come first, and then those with the oldest items.
+     */
+    public record ListQueues() implements Query<List<QueueBacklog>> {}
+
+    /**
+     * The contents of a queue.
+     *
+     * @param isOfStaff whether the owner has a permit and no storage allowance, so that its party vouches for it
+     * @param claimed the items that are leased, or wait for a retry
+     * @param oldest when the oldest ready or claimed item arrived; empty if there is none, or if that time is unknown
+     */
+    public record QueueBacklog(
+            String queue,
+            ClientId owner,
+            boolean isOfStaff,
+            long ready,
+            long claimed,
+            long deadLetters,
+            Optional<Instant> oldest) {
+        /** The items that are not acknowledged yet, without dead letters. */
+        public long depth() {
+            return ready + claimed;
+        }
+    }
+
+    /**
+     * Sets for how long a topic keeps its messages, including those that it has. An outage of the group does not count. Only the owner and
+     * the key of its party may send it.
+     *
+     * @param retention from a second to {@link MarketLimits#RETENTION_MAX}
+     */
+    public record SetRetention(String topic, Duration retention) implements Command<Done> {
+        public SetRetention {
+            MarketArguments.name("topic", topic);
+            checkArgument(
+                    retention.toSeconds() >= 1 && retention.compareTo(MarketLimits.RETENTION_MAX) <= 0,
+                    "expected a retention from a second to %s days, got %s",
+                    MarketLimits.RETENTION_MAX.toDays(),
+                    retention);
+        }
+    }
+
+    /** Asks for the stored position of the client's subscription. It begins at the number that {@link Subscribe} has returned. */
+    public record LookUpPosition(String topic) implements Query<Long> {
+        public LookUpPosition {
+            MarketArguments.name("topic", topic);
+        }
+    }
+
+    /** Stores the number of the first message that the client has not processed. A lower number rewinds the subscription. */
+    public record StorePosition(String topic, long nextNumber) implements Command<Done> {
+        public StorePosition {
+            MarketArguments.name("topic", topic);
+            MarketArguments.number("message", nextNumber);
+        }
+    }
+
+    private static List<Long> batch(String queue, List<Long> numbers) {
+        MarketArguments.name("queue", queue);
+        MarketArguments.count("items", numbers.size(), MarketLimits.BATCH_ITEMS);
+        return List.copyOf(numbers);
+    }
+
+    static void checkBody(ByteString body) {
+        checkArgument(
+                body.size() <= MarketLimits.MESSAGE_BYTES,
+                "expected a body of at most %s bytes, got %s",
+                MarketLimits.MESSAGE_BYTES,
+                body.size());
+    }
+}

@@ -1,0 +1,380 @@
+package org.kingcobra.market;
+
+import java.util.stream.Stream;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.market.MarketCommands.QueueItem;
+import org.kingcobra.market.MessagingCommands.QueueBacklog;
+import java.util.Optional;
+import org.kingcobra.bft.service.MapRange;
+import java.util.List;
+import java.util.Iterator;
+import org.kingcobra.bft.service.Invocation;
+import java.time.Instant;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.market.MessagingCommands.ClaimedItems;
+import java.time.temporal.ChronoUnit;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import com.google.common.math.IntMath;
+import com.google.common.collect.Iterators;
+/**
+ * Stores the items of all work queues, so that the cost of an item does not depend on the length of its queue.
+ *
+ * <p>An item is written once, and removed once. Its body never moves, because only small entries record its state:
+ *
+ * <ul>
+ *   <li>An item from the queue's <em>cursor</em> on was never claimed, and has no further entry.
+ *   <li>An item before the cursor is in exactly one of the maps of leased, returned and dead items.
+ * </ul>
+ *
+ * <p>An item and the entry of a returned or dead item are charged to its sender. Keys begin with an id that no later queue of the same
+ * name shares, so a deleted queue's items can be removed gradually.
+ */
+final class QueueStore {
+    private static final long NO_ITEM = Long.MAX_VALUE;
+
+    private record ItemKey(long queue, long number) {}
+
+    /** @param arrivalMicros agreed time; 0 if the group had none yet */
+    private record StoredItem(ClientId publisher, long arrivalMicros, ByteString body) {}
+
+    /** The deliveries of an item so far. It repeats the publisher, so that a change of state need not read the body. */
+    record Delivery(long number, ClientId publisher, int count, boolean isSuspect) {
+        Delivery untried() {
+            return new Delivery(number, publisher, count - 1, /* isSuspect= */ false);
+        }
+    }
+
+    /** An item that belongs to the claim with this id. */
+    record LeasedItem(long claim, Delivery delivery) {}
+
+    record QueueRules(int capacity, int deliveriesMax) {}
+
+    /** The ready items include the returned ones. */
+    private record ItemCounts(long ready, long returned, long leased, long dead) {}
+
+    private record QueueState(
+            long id, ClientId owner, QueueRules rules, long nextNumber, long cursor, ItemCounts counts, QueueRank rank) {}
+
+    /** The order in which operators see the queues. Customers come last, so they cannot hide a queue of the staff. */
+    private record QueueRank(ClientId account, boolean isOfCustomer, boolean hasNoDeadLetter, long oldestMicros, String name) {
+        QueueRank amongAll() {
+            return new QueueRank(ClientId.AUTHORITY, isOfCustomer, hasNoDeadLetter, oldestMicros, name);
+        }
+    }
+
+    private record QueueCleanup(long queue, long fromNumber) {}
+
+    private final Definition service;
+    private final ServiceMap<String, QueueState> states;
+    private final ServiceMap<QueueRank, Done> ranks;
+    private final ServiceMap<ItemKey, StoredItem> items;
+    private final ServiceMap<ItemKey, LeasedItem> leasedItems;
+    private final ServiceMap<ItemKey, Delivery> returnedItems;
+    private final ServiceMap<ItemKey, Delivery> deadItems;
+
+    QueueStore(Definition market) {
+        service = market.since(2);
+        states = service.map("queue-states", String.class, QueueState.class);
+        ranks = service.map("queue-ranks", QueueRank.class, Done.class);
+        items = service.map("items", ItemKey.class, StoredItem.class);
+        leasedItems = service.map("leased-items", ItemKey.class, LeasedItem.class);
+        returnedItems = service.map("returned-items", ItemKey.class, Delivery.class);
+        deadItems = service.map("dead-items", ItemKey.class, Delivery.class);
+        service.timer(QueueCleanup.class, this::clean);
+    }
+
+    /** Adds an empty queue. The current client pays for it. */
+    OpenQueue create(String name, ClientId owner, int capacity, long firstNumber, Invocation call) {
+        QueueRank rank = new QueueRank(service.accountOf(owner), !isOfStaff(owner), /* hasNoDeadLetter= */ true, NO_ITEM, name);
+        QueueRules rules = new QueueRules(capacity, MarketLimits.DEFAULT_DELIVERIES);
+        QueueState state =
+                new QueueState(call.nextId(), owner, rules, firstNumber, firstNumber, new ItemCounts(0, 0, 0, 0), rank);
+        states.put(name, state);
+        list(rank);
+        return new OpenQueue(state);
+    }
+
+    boolean isOfStaff(ClientId owner) {
+        return service.shareOf(owner, 1).isPresent() && !service.hasAllowance(owner);
+    }
+
+    Optional<OpenQueue> open(String name) {
+        return states.get(name).map(OpenQueue::new);
+    }
+
+    /** The queues that most need attention, of the reader's party or of the whole group. The caller must check the reader's rights. */
+    Stream<QueueBacklog> backlogs(Requester reader) {
+        boolean seesAllParties = reader.party().isEmpty();
+        return ranks.withPrefix(seesAllParties ? ClientId.AUTHORITY : service.accountOf(reader.client()))
+                .keys()
+                .limit(MarketLimits.LISTED_QUEUES)
+                .map(rank -> open(rank.name).orElseThrow().backlog());
+    }
+
+    private void list(QueueRank rank) {
+        ranks.put(rank, Done.DONE);
+        ranks.put(rank.amongAll(), Done.DONE);
+    }
+
+    private void unlist(QueueRank rank) {
+        ranks.remove(rank);
+        ranks.remove(rank.amongAll());
+    }
+
+    /** Forgets the lease of an item whose queue was deleted. */
+    void dropLease(long queue, long number) {
+        leasedItems.remove(new ItemKey(queue, number));
+    }
+
+    private void clean(QueueCleanup cleanup, Invocation call) {
+        PageBudget budget = PageBudget.ofCleanup();
+        Iterator<ItemKey> keys = itemsFrom(cleanup.queue, cleanup.fromNumber).keys().iterator();
+        while (keys.hasNext()) {
+            ItemKey key = keys.next();
+            if (!budget.hasRoom()) {
+                call.advanced().afterRunningMicros(PageBudget.CLEANUP_PAUSE_MICROS, new QueueCleanup(key.queue, key.number));
+                return;
+            }
+            budget.count(items.remove(key).orElseThrow().body);
+            returnedItems.remove(key);
+            deadItems.remove(key);
+        }
+    }
+
+    private MapRange<ItemKey, StoredItem> itemsFrom(long queue, long number) {
+        return items.withPrefix(queue).from(new ItemKey(queue, number));
+    }
+
+    /** One queue during one request. A command must end with {@link #save} or {@link #delete}. */
+    final class OpenQueue {
+        private final QueueState before;
+        private QueueRules rules;
+        private long nextNumber;
+        private long cursor;
+        private long ready;
+        private long returned;
+        private long leased;
+        private long dead;
+        /** Empty once the oldest item may have changed. */
+        private Optional<Long> oldestMicros;
+
+        private OpenQueue(QueueState state) {
+            before = state;
+            rules = state.rules;
+            nextNumber = state.nextNumber;
+            cursor = state.cursor;
+            ready = state.counts.ready;
+            returned = state.counts.returned;
+            leased = state.counts.leased;
+            dead = state.counts.dead;
+            oldestMicros = Optional.of(state.rank.oldestMicros);
+        }
+
+        long id() {
+            return before.id;
+        }
+
+        String name() {
+            return before.rank.name;
+        }
+
+        ClientId owner() {
+            return before.owner;
+        }
+
+        QueueRules rules() {
+            return rules;
+        }
+
+        void setRules(QueueRules changed) {
+            rules = changed;
+        }
+
+        boolean hasReadyItems() {
+            return ready > 0;
+        }
+
+        int freeItems() {
+            return (int) Math.max(0, rules.capacity - ready - leased);
+        }
+
+        private ItemKey key(long number) {
+            return new ItemKey(before.id, number);
+        }
+
+        /** Appends an item of the current client, whose quota may refuse it, and returns its number. */
+        long add(ByteString body, Invocation call) {
+            long number = Math.max(nextNumber, call.advanced().idFloor());
+            long nowMicros = call.advanced().nowMicros();
+            items.put(key(number), new StoredItem(call.client(), nowMicros, body));
+            if (ready + leased == 0) {
+                oldestMicros = Optional.of(nowMicros);
+            }
+            nextNumber = Math.addExact(number, 1);
+            ready++;
+            return number;
+        }
+
+        /** Stores an item from before the cursor, which the caller must then lease or put back. */
+        Delivery restore(QueueItem item, Invocation call) {
+            StoredItem stored = new StoredItem(item.publisher(), call.advanced().nowMicros(), item.body());
+            MarketService.onAccountOf(item.publisher(), call, () -> items.put(key(item.number()), stored));
+            oldestMicros = Optional.empty();
+            return new Delivery(item.number(), item.publisher(), item.deliveries(), /* isSuspect= */ false);
+        }
+
+        /** Leases the first ready items to a claim. A suspect item gets a claim of its own, so that a crash costs no other item a delivery. */
+        ClaimedItems take(long claim, int most) {
+            PageBudget budget = PageBudget.ofAnswer(most);
+            List<QueueItem> taken = new ArrayList<>();
+            Iterator<Delivery> again = returnedItems.withPrefix(before.id).values().iterator();
+            while (returned > 0 && budget.hasRoom()) {
+                Delivery last = again.next();
+                if (last.isSuspect && !taken.isEmpty()) {
+                    return new ClaimedItems(taken, /* hasMore= */ true, /* isSuspect= */ false);
+                }
+                returnedItems.remove(key(last.number));
+                returned--;
+                StoredItem item = items.get(key(last.number)).orElseThrow();
+                budget.count(item.body);
+                taken.add(deliver(claim, last.number, item, last.count));
+                if (last.isSuspect) {
+                    return new ClaimedItems(taken, ready > 0, /* isSuspect= */ true);
+                }
+            }
+            if (ready > 0) {
+                for (var fresh : budget.take(itemsFrom(before.id, cursor).entries().iterator(), each -> each.getValue().body)) {
+                    taken.add(deliver(claim, fresh.getKey().number, fresh.getValue(), 0));
+                    cursor = fresh.getKey().number + 1;
+                }
+            }
+            return new ClaimedItems(taken, ready > 0, /* isSuspect= */ false);
+        }
+
+        private QueueItem deliver(long claim, long number, StoredItem item, int earlier) {
+            int count = IntMath.saturatedAdd(earlier, 1);
+            ready--;
+            lease(claim, new Delivery(number, item.publisher, count, /* isSuspect= */ false));
+            return new QueueItem(number, item.publisher, count, item.body);
+        }
+
+        void lease(long claim, Delivery delivery) {
+            leasedItems.put(key(delivery.number), new LeasedItem(claim, delivery));
+            leased++;
+        }
+
+        Optional<LeasedItem> leaseOf(long number) {
+            return leasedItems.get(key(number));
+        }
+
+        /** The caller must then remove the item, lease it again, or put it back. */
+        Delivery endLease(long number) {
+            leased--;
+            return leasedItems.remove(key(number)).orElseThrow().delivery;
+        }
+
+        /** Deletes an item that has no state any more. */
+        void remove(long number) {
+            oldestMicros = Optional.empty();
+            items.remove(key(number));
+        }
+
+        boolean isLast(Delivery delivery) {
+            return delivery.count >= rules.deliveriesMax;
+        }
+
+        /** Ends a delivery without success. The item is ready again, or becomes a dead letter. */
+        void fail(Delivery delivery, boolean hasExpired, Invocation call) {
+            if (isLast(delivery)) {
+                MarketService.onAccountOf(delivery.publisher, call, () -> deadItems.put(key(delivery.number), delivery));
+                oldestMicros = Optional.empty();
+                dead++;
+            } else {
+                boolean isSuspect = hasExpired && 2L * delivery.count >= rules.deliveriesMax;
+                putBack(new Delivery(delivery.number, delivery.publisher, delivery.count, isSuspect), call);
+            }
+        }
+
+        /** The publisher pays for the entry, or it could fill the quota of a worker whose claims expire. */
+        void putBack(Delivery delivery, Invocation call) {
+            MarketService.onAccountOf(delivery.publisher, call, () -> returnedItems.put(key(delivery.number), delivery));
+            ready++;
+            returned++;
+        }
+
+        List<QueueItem> deadLetters(long afterNumber) {
+            Iterator<Delivery> letters = deadItems.withPrefix(before.id).after(key(afterNumber)).values().iterator();
+            return PageBudget.ofAnswer(MarketLimits.BATCH_ITEMS)
+                    .take(Iterators.transform(letters, this::itemOf), QueueItem::body);
+        }
+
+        private QueueItem itemOf(Delivery delivery) {
+            ByteString body = items.get(key(delivery.number)).orElseThrow().body;
+            return new QueueItem(delivery.number, delivery.publisher, delivery.count, body);
+        }
+
+        /** If the item is a dead letter, the caller must remove it or put it back. It then has no deliveries. */
+        Optional<Delivery> revive(long number) {
+            Optional<Delivery> letter = deadItems.remove(key(number));
+            dead -= letter.isPresent() ? 1 : 0;
+            oldestMicros = Optional.empty();
+            return letter.map(last -> new Delivery(number, last.publisher, 0, /* isSuspect= */ false));
+        }
+
+        QueueBacklog backlog() {
+            Optional<Instant> oldest = Optional.of(before.rank.oldestMicros)
+                    .filter(micros -> micros != 0 && micros != NO_ITEM)
+                    .map(micros -> Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+            return new QueueBacklog(name(), before.owner, !before.rank.isOfCustomer, ready, leased, dead, oldest);
+        }
+
+        /** No item before this number is ready or leased. */
+        private long firstOpenNumber() {
+            return Math.min(cursor, Math.min(firstIn(leasedItems, leased), firstIn(returnedItems, returned)));
+        }
+
+        private long firstIn(ServiceMap<ItemKey, ?> map, long count) {
+            return count == 0 ? NO_ITEM : map.withPrefix(before.id).keys().findFirst().orElseThrow().number;
+        }
+
+        private long findOldestMicros() {
+            return ready + leased == 0
+                    ? NO_ITEM
+                    : itemsFrom(before.id, firstOpenNumber()).first().orElseThrow().getValue().arrivalMicros;
+        }
+
+        /** Writes the queue's record, for which its owner pays. It wakes the workers if the queue had no ready item. */
+        void save(Invocation call) {
+            QueueRank rank = new QueueRank(
+                    service.accountOf(before.owner),
+                    before.rank.isOfCustomer,
+                    dead == 0,
+                    oldestMicros.orElseGet(this::findOldestMicros),
+                    name());
+            ItemCounts counts = new ItemCounts(ready, returned, leased, dead);
+            MarketService.onAccountOf(before.owner, call, () -> {
+                states.put(name(), new QueueState(before.id, before.owner, rules, nextNumber, cursor, counts, rank));
+                if (!rank.equals(before.rank)) {
+                    unlist(before.rank);
+                    list(rank);
+                }
+            });
+            if (before.counts.ready == 0 && ready > 0) {
+                call.advanced().publishToClients(name(), new MarketEvents.ItemsReady(name()));
+            }
+        }
+
+        /** Deletes the queue, and returns the first number that it has not used. */
+        long delete(Invocation call) {
+            states.remove(name());
+            unlist(before.rank);
+            QueueCleanup cleanup = new QueueCleanup(before.id, Math.min(firstOpenNumber(), firstIn(deadItems, dead)));
+            MarketService.onAccountOf(before.owner, call, () -> clean(cleanup, call));
+            return nextNumber;
+        }
+    }
+}

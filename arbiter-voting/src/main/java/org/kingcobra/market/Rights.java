@@ -1,0 +1,165 @@
+package org.kingcobra.market;
+
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.market.MessagingCommands.Right;
+import org.kingcobra.market.MessagingCommands.RevokeRight;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.RefusedException;
+import java.util.Optional;
+import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.GrantRight;
+import java.util.function.Function;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.model.ClientId;
+import com.google.protobuf.ByteString;
+/**
+ * Decides who may use a queue or a topic, and who may reuse the name of a deleted one.
+ *
+ * <p>A deleted name stays with its owner. Otherwise another client could create it again, receive what the former senders still send,
+ * and read the events that the market has retained under that name.
+ */
+final class Rights {
+    /**
+     * The record of a name's last deletion.
+     *
+     * @param nextNumber no item or message of that name has had this number, or a higher one
+     * @param deletions how often the name was deleted, which tells the grants of its present owner from earlier ones
+     */
+    private record FormerName(ClientId owner, long nextNumber, long deletions) {}
+
+    private record GrantKey(Destination destination, long deletions, Right right, Grantee grantee) {}
+
+    private record GrantCleanup(Destination destination, long deletions) {}
+
+    private final Definition service;
+    private final ServiceMap<Destination, FormerName> formerNames;
+    private final ServiceMap<GrantKey, Done> grants;
+
+    Rights(Definition service) {
+        this.service = service.since(2);
+        formerNames = this.service.map("former-names", Destination.class, FormerName.class);
+        grants = this.service.map("grants", GrantKey.class, Done.class);
+        this.service.timer(GrantCleanup.class, this::removeGrants);
+    }
+
+    /** @param owners finds the owner of a queue or topic, or refuses because it does not exist */
+    void declareRequests(Function<Destination, ClientId> owners) {
+        service.action(GrantRight.class, (grant, call) -> {
+            requireManager(owners.apply(Destination.of(grant.name(), grant.right())), call);
+            call.require(isKnown(grant.grantee(), call), MarketStatus.GRANTEE_UNKNOWN);
+            grants.put(key(grant.name(), grant.right(), grant.grantee()), Done.DONE);
+        });
+        service.action(RevokeRight.class, (revoke, call) -> {
+            requireManager(owners.apply(Destination.of(revoke.name(), revoke.right())), call);
+            call.require(
+                    grants.remove(key(revoke.name(), revoke.right(), revoke.grantee())).isPresent(),
+                    MarketStatus.GRANT_UNKNOWN);
+        });
+        service.query(ListGrantees.class, (query, reader) -> {
+            Destination destination = Destination.of(query.name(), query.right());
+            requireInsider(owners.apply(destination), reader);
+            MapRange<GrantKey, Done> all = grants.withPrefix(destination, deletions(destination), query.right());
+            return query.after()
+                    .map(last -> all.after(key(query.name(), query.right(), last)))
+                    .orElse(all)
+                    .keys()
+                    .limit(MarketLimits.LISTED_GRANTS)
+                    .map(GrantKey::grantee)
+                    .toList();
+        });
+    }
+
+    private static boolean isKnown(Grantee grantee, Invocation call) {
+        if (grantee instanceof Grantee.PartyStaff staff) {
+            return call.parties().containsKey(staff.party());
+        }
+        return !(grantee instanceof Grantee.OneClient one) || call.isKnown(one.client());
+    }
+
+    private GrantKey key(String name, Right right, Grantee grantee) {
+        Destination destination = Destination.of(name, right);
+        return new GrantKey(destination, deletions(destination), right, grantee);
+    }
+
+    private long deletions(Destination destination) {
+        return formerNames.get(destination).map(FormerName::deletions).orElse(0L);
+    }
+
+    /** Refuses unless the client is the owner, or the key of its party. */
+    static void requireManager(ClientId owner, Invocation call) {
+        call.require(call.mayView(owner), MarketStatus.NOT_THE_OWNER);
+    }
+
+    /** Whether a client is the owner, or belongs to the staff of its party. */
+    static boolean isInsider(ClientId owner, Requester reader) {
+        return reader.mayView(owner) || reader.isStaffOf(owner);
+    }
+
+    static void requireInsider(ClientId owner, Requester reader) {
+        RefusedException.unless(isInsider(owner, reader), MarketStatus.NOT_THE_OWNER);
+    }
+
+    boolean has(Right right, String name, ClientId owner, Requester reader) {
+        return reader.isInOpenGroup()
+                || isInsider(owner, reader)
+                || grants.contains(key(name, right, new Grantee.OneClient(reader.client())))
+                || grants.contains(key(name, right, new Grantee.Everybody()))
+                || reader.party()
+                        .filter(party -> reader.isStaffOf(reader.client()))
+                        .filter(party -> grants.contains(key(name, right, new Grantee.PartyStaff(party))))
+                        .isPresent();
+    }
+
+    void require(Right right, String name, ClientId owner, Requester reader) {
+        if (!has(right, name, owner, reader)) {
+            throw new RefusedException(MarketStatus.RIGHT_NOT_GRANTED, MarketReason.RIGHT_MISSING.with(right, name));
+        }
+    }
+
+    /** Whether a client may read the events about a name, which may have no owner now. */
+    boolean mayListen(Right right, String name, Optional<ClientId> owner, Requester reader) {
+        return reader.isInOpenGroup()
+                || owner.or(() -> formerNames.get(Destination.of(name, right)).map(FormerName::owner))
+                        .filter(last -> has(right, name, last, reader))
+                        .isPresent();
+    }
+
+    /**
+     * Refuses a name that belongs to an outsider. A program that ignores "already exists" must not go on with that outsider's queue.
+     *
+     * @param owner its present owner, if it has one
+     * @return the first number for a new queue or topic of that name
+     */
+    long requireAvailable(Destination destination, Optional<ClientId> owner, Invocation call) {
+        Optional<FormerName> former = formerNames.get(destination);
+        Optional<ClientId> holder = owner.or(() -> former.map(FormerName::owner));
+        call.require(
+                call.isInOpenGroup() || holder.filter(last -> !isInsider(last, call)).isEmpty(),
+                MarketStatus.NAME_TAKEN);
+        return former.map(FormerName::nextNumber).orElse(1L);
+    }
+
+    /** Ends the grants of a deleted queue or topic, and reserves its name and its numbers unless it was never used. */
+    void retire(Destination destination, ClientId owner, long nextNumber, Invocation call) {
+        long deletions = deletions(destination);
+        if (nextNumber > 1 || !grants.withPrefix(destination, deletions).isEmpty()) {
+            MarketService.onAccountOf(owner, call, () -> {
+                formerNames.put(destination, new FormerName(owner, nextNumber, deletions + 1));
+                removeGrants(new GrantCleanup(destination, deletions), call);
+            });
+        }
+    }
+
+    private void removeGrants(GrantCleanup cleanup, Invocation call) {
+        PageBudget budget = PageBudget.ofCleanup();
+        budget.take(grants.withPrefix(cleanup.destination, cleanup.deletions).keys().iterator(), key -> ByteString.EMPTY)
+                .forEach(grants::remove);
+        if (!budget.hasRoom()) {
+            call.advanced().afterRunningMicros(PageBudget.CLEANUP_PAUSE_MICROS, cleanup);
+        }
+    }
+}

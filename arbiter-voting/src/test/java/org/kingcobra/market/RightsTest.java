@@ -1,0 +1,269 @@
+package org.kingcobra.market;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.kingcobra.market.MarketEvents.TypedMessage;
+import java.util.TreeSet;
+import org.kingcobra.market.MarketEvents.TopicMessage;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.market.MarketCommands.Subscribe;
+import java.util.stream.Stream;
+import org.kingcobra.market.MessagingCommands.StorePosition;
+import org.kingcobra.market.MessagingCommands.SetRetention;
+import java.util.Set;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.market.MessagingCommands.Right;
+import org.kingcobra.market.MessagingCommands.RevokeRight;
+import org.kingcobra.market.MessagingCommands.RetryItems;
+import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
+import org.kingcobra.bft.Request;
+import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.bft.admin.Permit;
+import java.util.Optional;
+import java.util.Map;
+import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.LookUpPosition;
+import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.market.MessagingCommands.ListDeadLetters;
+import java.util.List;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.market.MarketEvents.ItemsReady;
+import java.time.Instant;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.GrantRight;
+import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import org.kingcobra.market.MarketCommands.FetchMessages;
+import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import java.time.Duration;
+import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
+import org.kingcobra.market.MarketCommands.DeleteTopic;
+import org.kingcobra.market.MarketCommands.DeleteQueue;
+import org.kingcobra.market.MarketCommands.CreateTopic;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.Client;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MarketCommands.ClaimItem;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MarketCommands.Acknowledge;
+import org.kingcobra.bft.admin.ClientRequests.PermitClient;
+import org.kingcobra.bft.admin.ClientRequests.AssignRole;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+/** The access to queues and topics in a group of parties. */
+class RightsTest {
+    private static final List<String> PARTIES = List.of("acme", "bolt", "cedar", "delta");
+    private static final ByteString TEXT = ByteString.copyFromUtf8("pay 900 to account 17");
+    private static final Duration LEASE = Duration.ofMinutes(1);
+
+    private final ServiceHarness group = ServiceHarness.ofParties(
+            PARTIES,
+            3,
+            Ledger.mount(LedgerConfiguration.defaults(ClientId.AUTHORITY, 1).withGrant(MarketService.TAG)),
+            MarketService.mount(ClientId.AUTHORITY));
+    private final Client office = staff("acme", "office");
+
+    RightsTest() {
+        group.advanceTo(Instant.parse("2030-01-01T00:00:00Z"));
+        for (String party : List.of("acme", "bolt")) {
+            group.client(party).call(new AssignRole(staff(party, party + " page").id(), Permit.Role.REGISTRAR));
+        }
+        office.call(new CreateQueue("jobs"));
+        office.call(new CreateTopic("jobs"));
+    }
+
+    private Client staff(String party, String name) {
+        new GroupAuthority(group.client(party)).permit(ServiceHarness.identity(name));
+        return group.client(name);
+    }
+
+    private Client customer(String party, String name) {
+        Client page = group.client(party + " page");
+        page.call(PermitClient.signedBy(ServiceHarness.identity(name), page.groupId(), party, Permit.KeyRecovery.NONE));
+        return group.client(name);
+    }
+
+    /** The rights that a client can really use. All requests and events of one right must agree. */
+    private Set<Right> rightsOf(Client client) {
+        Set<Right> rights = new TreeSet<>();
+        for (Right right : Right.values()) {
+            List<Boolean> allowed = new ArrayList<>();
+            requestsOf(right).forEach(request -> allowed.add(!client.submit(request).join().is(MarketStatus.RIGHT_NOT_GRANTED)));
+            eventsOf(right).forEach(topic -> allowed.add(group.unwrap(BatchExecutor.class).mayRead(client.id(), topic)));
+            assertEquals(1, allowed.stream().distinct().count(), right + ": " + allowed);
+            if (allowed.get(0)) {
+                rights.add(right);
+            }
+        }
+        return rights;
+    }
+
+    private static List<Request<?>> requestsOf(Right right) {
+        List<Long> first = List.of(1L);
+        return switch (right) {
+            case ENQUEUE -> List.of(new Enqueue("jobs", TEXT));
+            case CLAIM ->
+                List.of(
+                        new ClaimItem("jobs", 1_000),
+                        new ClaimItems("jobs", 1, LEASE),
+                        new ExtendLeases("jobs", first, LEASE),
+                        new RetryItems("jobs", first, LEASE),
+                        new GiveBackItems("jobs", first),
+                        new Acknowledge("jobs", 1),
+                        new AcknowledgeItems("jobs", first));
+            case PUBLISH -> List.of(new PublishMessage("jobs", TEXT, "urgent"));
+            case SUBSCRIBE ->
+                List.of(new Subscribe("jobs"), new FetchMessages("jobs", 1, 1), new LookUpPosition("jobs"), new StorePosition("jobs", 1));
+        };
+    }
+
+    private static List<String> eventsOf(Right right) {
+        return switch (right) {
+            case CLAIM -> List.of(NamedRequest.topic(ItemsReady.class, "jobs"));
+            case SUBSCRIBE ->
+                List.of(NamedRequest.topic(TopicMessage.class, "jobs"), NamedRequest.topic(TypedMessage.class, "jobs/urgent"));
+            case ENQUEUE, PUBLISH -> List.of();
+        };
+    }
+
+    private static void assertRefused(MarketStatus status, Client client, Request<?> request) {
+        assertEquals(status.name(), client.submit(request).join().status().name(), request::toString);
+    }
+
+    @Test
+    void byDefaultOnlyTheOwnerAndTheStaffOfItsPartyHaveRights() {
+        for (Client insider : List.of(office, staff("acme", "worker"), group.client("acme"))) {
+            assertEquals(Set.of(Right.values()), rightsOf(insider));
+        }
+        for (Client outsider : List.of(
+                customer("acme", "ann"), group.client("acme page"), customer("bolt", "ben"), staff("bolt", "rival"), group.client("bolt"))) {
+            assertEquals(Set.of(), rightsOf(outsider));
+            assertRefused(MarketStatus.RIGHT_NOT_GRANTED, outsider, new LookUpQueue("jobs"));
+            assertEquals(List.of(), outsider.call(new ListQueues()));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eachRightIsGrantedAndRevokedAlone(Right right) {
+        Client ben = customer("bolt", "ben");
+        Client partner = staff("bolt", "partner");
+        Client other = staff("cedar", "other");
+        Map<Grantee, List<Client>> holders = Map.of(
+                new Grantee.OneClient(ben.id()), List.of(ben),
+                new Grantee.PartyStaff("bolt"), List.of(partner),
+                new Grantee.Everybody(), List.of(ben, partner, other));
+
+        holders.forEach((grantee, expected) -> {
+            office.call(new GrantRight("jobs", right, grantee));
+            assertEquals(List.of(grantee), office.call(new ListGrantees("jobs", right, Optional.empty())));
+            assertEquals(List.of(), office.call(new ListGrantees("jobs", right, Optional.of(grantee))));
+            for (Client client : List.of(ben, partner, other)) {
+                assertEquals(expected.contains(client) ? Set.of(right) : Set.of(), rightsOf(client), grantee::toString);
+            }
+            office.call(new RevokeRight("jobs", right, grantee));
+            expected.forEach(client -> assertEquals(Set.of(), rightsOf(client)));
+        });
+    }
+
+    @Test
+    void aGranteeManagesNothingAndStaffOnlyDeadLetters() {
+        Client partner = staff("bolt", "partner");
+        Client worker = staff("acme", "worker");
+        Stream.of(Right.values()).forEach(right -> office.call(new GrantRight("jobs", right, new Grantee.PartyStaff("bolt"))));
+
+        for (Request<?> request : List.<Request<?>>of(
+                new ListDeadLetters("jobs", 0),
+                new RequeueDeadLetters("jobs", List.of(1L)),
+                new DiscardDeadLetters("jobs", List.of(1L)),
+                new ListGrantees("jobs", Right.CLAIM, Optional.empty()))) {
+            assertRefused(MarketStatus.NOT_THE_OWNER, partner, request);
+            assertTrue(worker.submit(request).join().isDone());
+        }
+        for (Request<?> request : List.<Request<?>>of(
+                new GrantRight("jobs", Right.CLAIM, new Grantee.Everybody()),
+                new RevokeRight("jobs", Right.CLAIM, new Grantee.PartyStaff("bolt")),
+                new ConfigureQueue("jobs", Optional.of(1), Optional.empty()),
+                new SetRetention("jobs", LEASE),
+                new DeleteQueue("jobs"),
+                new DeleteTopic("jobs"))) {
+            assertRefused(MarketStatus.NOT_THE_OWNER, partner, request);
+            assertRefused(MarketStatus.NOT_THE_OWNER, worker, request);
+            assertTrue(group.client("acme").submit(request).join().isDone());
+        }
+    }
+
+    @Test
+    void aMistypedGranteeAndAMissingGrantAreRefused() {
+        assertRefused(MarketStatus.GRANTEE_UNKNOWN, office, new GrantRight("jobs", Right.CLAIM, new Grantee.PartyStaff("blot")));
+        assertRefused(
+                MarketStatus.GRANTEE_UNKNOWN,
+                office,
+                new GrantRight("jobs", Right.CLAIM, new Grantee.OneClient(ServiceHarness.identity("nobody").id())));
+        assertRefused(MarketStatus.GRANT_UNKNOWN, office, new RevokeRight("jobs", Right.CLAIM, new Grantee.Everybody()));
+    }
+
+    @Test
+    void aDeletionEndsTheGrantsAndKeepsTheNameAndItsEventsFromOutsiders() {
+        Client ben = customer("bolt", "ben");
+        assertRefused(MarketStatus.NAME_TAKEN, ben, new CreateQueue("jobs"));
+        Stream.of(Right.values()).forEach(right -> office.call(new GrantRight("jobs", right, new Grantee.Everybody())));
+        office.call(new PublishMessage("jobs", TEXT));
+        office.call(new DeleteQueue("jobs"));
+        office.call(new DeleteTopic("jobs"));
+
+        assertRefused(MarketStatus.NAME_TAKEN, ben, new CreateQueue("jobs"));
+        assertRefused(MarketStatus.NAME_TAKEN, ben, new CreateTopic("jobs"));
+        assertFalse(group.unwrap(BatchExecutor.class).mayRead(ben.id(), eventsOf(Right.SUBSCRIBE).get(0)));
+        Client worker = staff("acme", "worker");
+        worker.call(new CreateQueue("jobs"));
+        worker.call(new CreateTopic("jobs"));
+        assertEquals(Set.of(), rightsOf(ben));
+    }
+
+    @Test
+    void aFullQuotaRefusesTheSenderKeepsEveryItemAndLetsItDrainTheQueue() {
+        Client ann = customer("acme", "ann");
+        ann.call(new CreateQueue("own"));
+        ann.call(new CreateTopic("own"));
+        ann.call(new Subscribe("own"));
+        ann.call(new PublishMessage("own", TEXT));
+        int stored = 0;
+        for (int bytes = MarketLimits.MESSAGE_BYTES; bytes > 0; bytes /= 2) {
+            while (ann.submit(new Enqueue("own", ByteString.copyFrom(new byte[bytes]))).join().isDone()) {
+                stored++;
+            }
+        }
+        for (Command<?> more : List.of(new Enqueue("own", TEXT), new PublishMessage("own", TEXT))) {
+            assertTrue(ann.submit(more).join().is(CoreStatus.STORAGE_QUOTA_EXHAUSTED));
+        }
+
+        assertEquals(1, ann.call(new FetchMessages("own", 1, 9)).messages().size());
+        for (int left = stored; left > 0; left--) {
+            ann.call(new Acknowledge("own", ann.call(new ClaimItem("own", 1_000)).item().number()));
+        }
+        assertEquals(stored + 1, ann.call(new Enqueue("own", TEXT)).number());
+    }
+
+    @Test
+    void customersCannotHideAQueueOfTheStaffFromItsOperator() {
+        for (int i = 0; i < MarketLimits.LISTED_QUEUES; i++) {
+            Client vandal = customer("acme", "vandal " + i);
+            vandal.call(new CreateQueue("q" + i));
+            vandal.call(new Enqueue("q" + i, TEXT));
+        }
+
+        assertEquals("jobs", group.client("acme").call(new ListQueues()).get(0).queue());
+    }
+}

@@ -1,0 +1,98 @@
+package org.kingcobra.market;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.kingcobra.market.typed.Worker;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.market.typed.Subscriber;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.Ledger;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Identities;
+import java.io.IOException;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.CreateTopic;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import java.util.concurrent.CountDownLatch;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.Client;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+/** The threads of a worker and a subscriber, on an embedded group. */
+class WorkerIT {
+    private static ReplicaGroup group() {
+        return Replicas.embedded(
+                4,
+                Ledger.mount(LedgerConfiguration.defaults(ClientId.AUTHORITY, 1).withGrant(MarketService.TAG)),
+                MarketService.mount(ClientId.AUTHORITY));
+    }
+
+    @Test
+    void handlersRunAtOnceAndGetEachItemOnce() throws InterruptedException {
+        int items = 3_000;
+        Multiset<Long> handled = ConcurrentHashMultiset.create();
+        CountDownLatch together = new CountDownLatch(4);
+        CountDownLatch all = new CountDownLatch(items);
+        try (ReplicaGroup group = group()) {
+            Client client = group.client(Identities.generate());
+            assertThrows(RefusedException.class, () -> Worker.start(client, "work", 4, item -> {}));
+            client.call(new CreateQueue("work"));
+            Worker worker = Worker.start(group.client(Identities.generate()), "work", 4, item -> {
+                together.countDown();
+                together.await();
+                handled.add(item.number());
+                all.countDown();
+            });
+            try (worker) {
+                IntStream.range(0, items)
+                        .mapToObj(i -> client.submit(new Enqueue("work", MarketBench.bytes("x"))))
+                        .toList()
+                        .forEach(MarketBench::done);
+                all.await();
+            }
+
+            assertEquals(items, handled.elementSet().size());
+            assertEquals(items, handled.size());
+            assertEquals(0, client.call(new LookUpQueue("work")).depth());
+        }
+    }
+
+    @Test
+    void aSubscriberRepeatsAFailedMessageAndGoesOnWhereItStopped() throws InterruptedException {
+        BlockingQueue<Long> heard = new LinkedBlockingQueue<>();
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        Subscriber.Handler handler = message -> {
+            heard.add(message.number());
+            if (message.number() == 2 && !hasFailed.getAndSet(true)) {
+                throw new IOException("the database is down");
+            }
+        };
+        try (ReplicaGroup group = group()) {
+            Client owner = group.client(Identities.generate());
+            Client reader = group.client(Identities.generate());
+            PublishMessage message = new PublishMessage("news", MarketBench.bytes("x"));
+            owner.call(new CreateTopic("news"));
+            Subscriber first = Subscriber.start(reader, "news", handler);
+            try (first) {
+                owner.call(message);
+                owner.call(message);
+                assertEquals(List.of(1L, 2L, 2L), List.of(heard.take(), heard.take(), heard.take()));
+            }
+            owner.call(message);
+
+            Subscriber second = Subscriber.start(reader, "news", handler);
+            try (second) {
+                assertEquals(3, heard.take());
+            }
+        }
+    }
+}
