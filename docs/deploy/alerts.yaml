@@ -347,6 +347,12 @@ groups:
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
           summary: "Nobody sells the type {{ $labels.subject }}. Start a seller, or delete the type."
+      - alert: KingCobraQueueBacklog
+        expr: job_subject:kingcobra_service_warnings:max{kind="queue_backlog"}
+        for: 1m
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
+        annotations:
+          summary: "The queue {{ $labels.subject }} has an item older than 15 minutes, or a dead letter. Run kingcobra status, and check its workers."
       - alert: KingCobraSilentArbiters
         expr: job_subject:kingcobra_service_warnings:max{kind="silent_arbiter"}
         for: 5m

@@ -1,23 +1,24 @@
 package org.kingcobra.market;
 
-import java.util.TreeSet;
-import java.util.TreeMap;
-import org.kingcobra.bft.service.TimerId;
-import java.util.concurrent.TimeUnit;
-import java.util.Set;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.market.MarketCommands.QueueItem;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import org.kingcobra.bft.service.Invocation;
 import java.time.Duration;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.market.MessagingCommands.ClaimedItems;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.market.MarketCommands.QueueItem;
+import org.kingcobra.market.MessagingCommands.ClaimedItems;
 import org.kingcobra.market.QueueStore.Delivery;
 import org.kingcobra.market.QueueStore.OpenQueue;
+
 /**
  * Tracks which worker holds which items, and until when. The items that are leased together form one <em>claim</em> with one timer.
  *
@@ -28,7 +29,9 @@ final class Claims {
     private record ItemClaim(
             String queue, long queueId, ClientId claimant, boolean isHeld, TimerId end, List<Long> numbers) {
         ItemClaim without(Set<Long> released) {
-            List<Long> rest = numbers.stream().filter(number -> !released.contains(number)).toList();
+            List<Long> rest = numbers.stream()
+                    .filter(number -> !released.contains(number))
+                    .toList();
             return new ItemClaim(queue, queueId, claimant, isHeld, end, rest);
         }
     }
@@ -108,7 +111,8 @@ final class Claims {
         } else if (!claim.claimant.equals(call.client())) {
             return Optional.of(MarketStatus.NOT_THE_CLAIMANT);
         }
-        boolean isValid = service.dueTime(claim.end).filter(call.now()::isBefore).isPresent();
+        boolean isValid =
+                service.dueTime(claim.end).filter(call.now()::isBefore).isPresent();
         return isValid ? Optional.empty() : Optional.of(MarketStatus.LEASE_LAPSED);
     }
 
@@ -117,7 +121,8 @@ final class Claims {
         Map<Long, Set<Long>> byClaim = new TreeMap<>();
         for (long number : numbers) {
             queue.leaseOf(number)
-                    .ifPresent(lease -> byClaim.computeIfAbsent(lease.claim(), id -> new TreeSet<>()).add(number));
+                    .ifPresent(lease -> byClaim.computeIfAbsent(lease.claim(), id -> new TreeSet<>())
+                            .add(number));
         }
         List<Delivery> released = new ArrayList<>();
         byClaim.forEach((id, wanted) -> {

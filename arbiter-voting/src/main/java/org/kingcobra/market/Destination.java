@@ -1,6 +1,7 @@
 package org.kingcobra.market;
 
 import org.kingcobra.market.MessagingCommands.Right;
+
 /** A queue or a topic. The two kinds have separate names. */
 record Destination(boolean isQueue, String name) {
     static Destination queue(String name) {

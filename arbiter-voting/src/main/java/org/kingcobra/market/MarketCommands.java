@@ -431,8 +431,6 @@ public final class MarketCommands {
             MessagingCommands.checkBody(body);
             checkArgument(deliveries >= 0, "expected at least 0 deliveries, got %s", deliveries);
         }
-
-        
     }
 
     /**

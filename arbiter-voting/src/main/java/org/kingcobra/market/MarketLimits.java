@@ -1,7 +1,6 @@
 package org.kingcobra.market;
 
 import java.time.Duration;
-import com.google.protobuf.ByteString;
 import org.kingcobra.bft.service.LeasedMap;
 
 /**
@@ -9,7 +8,7 @@ import org.kingcobra.bft.service.LeasedMap;
  *
  * <p>A trade is charged to the storage quota of its buyer's account. Every other entry is leased: it remains until its
  * owner removes it, or until it is evicted from a full table. The size of a table limits only keys without a permit, and so
- * does a client's number of types, offers and suggestions. The storage quota limits the others. See {@link LeasedMap}.
+ * does each number of entries per client. The storage quota limits the others. See {@link LeasedMap}.
  */
 public final class MarketLimits {
     public static final int NAME_CHARACTERS = 64;

@@ -1,17 +1,19 @@
 package org.kingcobra.market;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.market.MarketCommands.QueueItem;
-import org.kingcobra.bft.Query;
-import java.util.Optional;
-import java.util.List;
-import java.time.Instant;
+
+import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
-import com.google.protobuf.ByteString;
+import org.kingcobra.market.MarketCommands.QueueItem;
+
 /**
  * The requests for access rights, batches, dead letters, retention and stored positions of queues and topics. The basic requests are in
  * {@link MarketCommands}. A constructor throws an {@link IllegalArgumentException} for an argument outside the {@link MarketLimits}.

@@ -63,11 +63,16 @@ final class OfferInspector {
     }
 
     private boolean isLong(Shelf shelf) {
-        return catalog.shelves().on(shelf).skip(MarketLimits.SKIPPED_OFFERS).findFirst().isPresent();
+        return catalog.shelves()
+                .on(shelf)
+                .skip(MarketLimits.SKIPPED_OFFERS)
+                .findFirst()
+                .isPresent();
     }
 
     private void inspect(Shelf shelf, Invocation call) {
-        List<Listing> cheapest = catalog.shelves().on(shelf).limit(OFFERS_PER_RUN).toList();
+        List<Listing> cheapest =
+                catalog.shelves().on(shelf).limit(OFFERS_PER_RUN).toList();
         boolean hasMoved = false;
         for (Listing listing : cheapest) {
             if (!canServe(keyOf(listing), call)) {

@@ -116,7 +116,9 @@ final class OfferShelves {
         Optional<Listing> next = index.from(Listing.bound(first, 0)).keys().findFirst();
         while (next.isPresent() && next.get().shelf.type.equals(type)) {
             found.put(next.get().shelf, next.get().price);
-            next = index.from(Listing.bound(next.get().shelf, Long.MAX_VALUE)).keys().findFirst();
+            next = index.from(Listing.bound(next.get().shelf, Long.MAX_VALUE))
+                    .keys()
+                    .findFirst();
         }
         return found;
     }
@@ -137,11 +139,12 @@ final class OfferShelves {
         if (!isReady()) {
             return unindexed(type);
         }
-        List<Map.Entry<Shelf, Long>> known = lowestPrices.withPrefix(type).entries().toList();
+        List<Map.Entry<Shelf, Long>> known =
+                lowestPrices.withPrefix(type).entries().toList();
         return (known.isEmpty() ? search(type).entrySet() : known)
                 .stream()
-                .<Stock>map(shelf -> new Indexed(shelf.getKey(), shelf.getValue(), index))
-                .toList();
+                        .<Stock>map(shelf -> new Indexed(shelf.getKey(), shelf.getValue(), index))
+                        .toList();
     }
 
     /** The offers of a shelf, cheapest first. The index must be ready. */

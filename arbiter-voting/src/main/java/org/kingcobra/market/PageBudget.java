@@ -1,10 +1,11 @@
 package org.kingcobra.market;
 
-import java.util.List;
-import java.util.Iterator;
-import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+
 /** Limits the entries that one answer or one step of a cleanup reads, by their count and by the bytes of their bodies. */
 final class PageBudget {
     private static final int CLEANUP_ENTRIES = 1_000;

@@ -1,17 +1,18 @@
 package org.kingcobra.market;
 
-import org.kingcobra.bft.service.TimerId;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MessagingCommands.QueueBacklog;
-import java.util.Optional;
-import org.kingcobra.bft.service.LeasedMap;
-import org.kingcobra.bft.service.Invocation;
-import java.time.Duration;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.market.QueueStore.OpenQueue;
+
 /**
  * Converts the queues of release 1, which kept each body in the map of its state.
  *
@@ -56,7 +57,8 @@ final class QueueMigration {
                 .withoutQuota(owner, () -> store.create(name, owner, old.capacity, old.nextNumber, call));
         ready.withPrefix(name).values().forEach(item -> queue.putBack(queue.restore(item, call), call));
         for (ItemLease lease : claimed.withPrefix(name).values().toList()) {
-            Duration left = Duration.between(call.agreedTime(), service.dueTime(lease.end).orElse(call.now()));
+            Duration left = Duration.between(
+                    call.agreedTime(), service.dueTime(lease.end).orElse(call.now()));
             call.cancel(lease.end);
             claims.restore(queue, queue.restore(lease.item, call), lease.claimant, left, call);
         }
@@ -78,7 +80,9 @@ final class QueueMigration {
         return Stream.iterate(
                         ready.keys().findFirst(),
                         Optional::isPresent,
-                        last -> ready.after(new NamedPosition(last.orElseThrow().name(), Long.MAX_VALUE)).keys().findFirst())
+                        last -> ready.after(new NamedPosition(last.orElseThrow().name(), Long.MAX_VALUE))
+                                .keys()
+                                .findFirst())
                 .limit(MarketLimits.LISTED_QUEUES)
                 .map(first -> backlog(first.orElseThrow().name()));
     }

@@ -1,25 +1,26 @@
 package org.kingcobra.market;
 
-import java.util.stream.Stream;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.Requester;
-import org.kingcobra.market.MarketCommands.QueueItem;
-import org.kingcobra.market.MessagingCommands.QueueBacklog;
-import java.util.Optional;
-import org.kingcobra.bft.service.MapRange;
-import java.util.List;
-import java.util.Iterator;
-import org.kingcobra.bft.service.Invocation;
-import java.time.Instant;
-import org.kingcobra.bft.Answer.Done;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.market.MessagingCommands.ClaimedItems;
-import java.time.temporal.ChronoUnit;
-import com.google.protobuf.ByteString;
-import java.util.ArrayList;
-import com.google.common.math.IntMath;
 import com.google.common.collect.Iterators;
+import com.google.common.math.IntMath;
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.market.MarketCommands.QueueItem;
+import org.kingcobra.market.MessagingCommands.ClaimedItems;
+import org.kingcobra.market.MessagingCommands.QueueBacklog;
+
 /**
  * Stores the items of all work queues, so that the cost of an item does not depend on the length of its queue.
  *
@@ -57,10 +58,17 @@ final class QueueStore {
     private record ItemCounts(long ready, long returned, long leased, long dead) {}
 
     private record QueueState(
-            long id, ClientId owner, QueueRules rules, long nextNumber, long cursor, ItemCounts counts, QueueRank rank) {}
+            long id,
+            ClientId owner,
+            QueueRules rules,
+            long nextNumber,
+            long cursor,
+            ItemCounts counts,
+            QueueRank rank) {}
 
     /** The order in which operators see the queues. Customers come last, so they cannot hide a queue of the staff. */
-    private record QueueRank(ClientId account, boolean isOfCustomer, boolean hasNoDeadLetter, long oldestMicros, String name) {
+    private record QueueRank(
+            ClientId account, boolean isOfCustomer, boolean hasNoDeadLetter, long oldestMicros, String name) {
         QueueRank amongAll() {
             return new QueueRank(ClientId.AUTHORITY, isOfCustomer, hasNoDeadLetter, oldestMicros, name);
         }
@@ -89,7 +97,8 @@ final class QueueStore {
 
     /** Adds an empty queue. The current client pays for it. */
     OpenQueue create(String name, ClientId owner, int capacity, long firstNumber, Invocation call) {
-        QueueRank rank = new QueueRank(service.accountOf(owner), !isOfStaff(owner), /* hasNoDeadLetter= */ true, NO_ITEM, name);
+        QueueRank rank =
+                new QueueRank(service.accountOf(owner), !isOfStaff(owner), /* hasNoDeadLetter= */ true, NO_ITEM, name);
         QueueRules rules = new QueueRules(capacity, MarketLimits.DEFAULT_DELIVERIES);
         QueueState state =
                 new QueueState(call.nextId(), owner, rules, firstNumber, firstNumber, new ItemCounts(0, 0, 0, 0), rank);
@@ -132,11 +141,13 @@ final class QueueStore {
 
     private void clean(QueueCleanup cleanup, Invocation call) {
         PageBudget budget = PageBudget.ofCleanup();
-        Iterator<ItemKey> keys = itemsFrom(cleanup.queue, cleanup.fromNumber).keys().iterator();
+        Iterator<ItemKey> keys =
+                itemsFrom(cleanup.queue, cleanup.fromNumber).keys().iterator();
         while (keys.hasNext()) {
             ItemKey key = keys.next();
             if (!budget.hasRoom()) {
-                call.advanced().afterRunningMicros(PageBudget.CLEANUP_PAUSE_MICROS, new QueueCleanup(key.queue, key.number));
+                call.advanced()
+                        .afterRunningMicros(PageBudget.CLEANUP_PAUSE_MICROS, new QueueCleanup(key.queue, key.number));
                 return;
             }
             budget.count(items.remove(key).orElseThrow().body);
@@ -231,7 +242,8 @@ final class QueueStore {
         ClaimedItems take(long claim, int most) {
             PageBudget budget = PageBudget.ofAnswer(most);
             List<QueueItem> taken = new ArrayList<>();
-            Iterator<Delivery> again = returnedItems.withPrefix(before.id).values().iterator();
+            Iterator<Delivery> again =
+                    returnedItems.withPrefix(before.id).values().iterator();
             while (returned > 0 && budget.hasRoom()) {
                 Delivery last = again.next();
                 if (last.isSuspect && !taken.isEmpty()) {
@@ -247,7 +259,8 @@ final class QueueStore {
                 }
             }
             if (ready > 0) {
-                for (var fresh : budget.take(itemsFrom(before.id, cursor).entries().iterator(), each -> each.getValue().body)) {
+                for (var fresh :
+                        budget.take(itemsFrom(before.id, cursor).entries().iterator(), each -> each.getValue().body)) {
                     taken.add(deliver(claim, fresh.getKey().number, fresh.getValue(), 0));
                     cursor = fresh.getKey().number + 1;
                 }
@@ -290,7 +303,8 @@ final class QueueStore {
         /** Ends a delivery without success. The item is ready again, or becomes a dead letter. */
         void fail(Delivery delivery, boolean hasExpired, Invocation call) {
             if (isLast(delivery)) {
-                MarketService.onAccountOf(delivery.publisher, call, () -> deadItems.put(key(delivery.number), delivery));
+                MarketService.onAccountOf(
+                        delivery.publisher, call, () -> deadItems.put(key(delivery.number), delivery));
                 oldestMicros = Optional.empty();
                 dead++;
             } else {
@@ -301,13 +315,18 @@ final class QueueStore {
 
         /** The publisher pays for the entry, or it could fill the quota of a worker whose claims expire. */
         void putBack(Delivery delivery, Invocation call) {
-            MarketService.onAccountOf(delivery.publisher, call, () -> returnedItems.put(key(delivery.number), delivery));
+            MarketService.onAccountOf(
+                    delivery.publisher, call, () -> returnedItems.put(key(delivery.number), delivery));
             ready++;
             returned++;
         }
 
         List<QueueItem> deadLetters(long afterNumber) {
-            Iterator<Delivery> letters = deadItems.withPrefix(before.id).after(key(afterNumber)).values().iterator();
+            Iterator<Delivery> letters = deadItems
+                    .withPrefix(before.id)
+                    .after(key(afterNumber))
+                    .values()
+                    .iterator();
             return PageBudget.ofAnswer(MarketLimits.BATCH_ITEMS)
                     .take(Iterators.transform(letters, this::itemOf), QueueItem::body);
         }
@@ -338,13 +357,19 @@ final class QueueStore {
         }
 
         private long firstIn(ServiceMap<ItemKey, ?> map, long count) {
-            return count == 0 ? NO_ITEM : map.withPrefix(before.id).keys().findFirst().orElseThrow().number;
+            return count == 0
+                    ? NO_ITEM
+                    : map.withPrefix(before.id).keys().findFirst().orElseThrow().number;
         }
 
         private long findOldestMicros() {
             return ready + leased == 0
                     ? NO_ITEM
-                    : itemsFrom(before.id, firstOpenNumber()).first().orElseThrow().getValue().arrivalMicros;
+                    : itemsFrom(before.id, firstOpenNumber())
+                            .first()
+                            .orElseThrow()
+                            .getValue()
+                            .arrivalMicros;
         }
 
         /** Writes the queue's record, for which its owner pays. It wakes the workers if the queue had no ready item. */

@@ -1,21 +1,22 @@
 package org.kingcobra.market;
 
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.market.MessagingCommands.Right;
-import org.kingcobra.market.MessagingCommands.RevokeRight;
-import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.RefusedException;
+import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.service.MapRange;
-import org.kingcobra.market.MessagingCommands.ListGrantees;
-import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.market.MessagingCommands.Grantee;
-import org.kingcobra.market.MessagingCommands.GrantRight;
 import java.util.function.Function;
 import org.kingcobra.bft.Answer.Done;
-import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
-import com.google.protobuf.ByteString;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.market.MessagingCommands.GrantRight;
+import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.market.MessagingCommands.RevokeRight;
+import org.kingcobra.market.MessagingCommands.Right;
+
 /**
  * Decides who may use a queue or a topic, and who may reuse the name of a deleted one.
  *
@@ -56,7 +57,8 @@ final class Rights {
         service.action(RevokeRight.class, (revoke, call) -> {
             requireManager(owners.apply(Destination.of(revoke.name(), revoke.right())), call);
             call.require(
-                    grants.remove(key(revoke.name(), revoke.right(), revoke.grantee())).isPresent(),
+                    grants.remove(key(revoke.name(), revoke.right(), revoke.grantee()))
+                            .isPresent(),
                     MarketStatus.GRANT_UNKNOWN);
         });
         service.query(ListGrantees.class, (query, reader) -> {
@@ -120,12 +122,11 @@ final class Rights {
         }
     }
 
-    /** Whether a client may read the events about a name, which may have no owner now. */
+    /** Whether a client may read the events about a name. Everybody may wait for a name that has never had an owner. */
     boolean mayListen(Right right, String name, Optional<ClientId> owner, Requester reader) {
-        return reader.isInOpenGroup()
-                || owner.or(() -> formerNames.get(Destination.of(name, right)).map(FormerName::owner))
-                        .filter(last -> has(right, name, last, reader))
-                        .isPresent();
+        return owner.or(() -> formerNames.get(Destination.of(name, right)).map(FormerName::owner))
+                .map(last -> has(right, name, last, reader))
+                .orElse(true);
     }
 
     /**
@@ -138,7 +139,8 @@ final class Rights {
         Optional<FormerName> former = formerNames.get(destination);
         Optional<ClientId> holder = owner.or(() -> former.map(FormerName::owner));
         call.require(
-                call.isInOpenGroup() || holder.filter(last -> !isInsider(last, call)).isEmpty(),
+                call.isInOpenGroup()
+                        || holder.filter(last -> !isInsider(last, call)).isEmpty(),
                 MarketStatus.NAME_TAKEN);
         return former.map(FormerName::nextNumber).orElse(1L);
     }
@@ -156,7 +158,11 @@ final class Rights {
 
     private void removeGrants(GrantCleanup cleanup, Invocation call) {
         PageBudget budget = PageBudget.ofCleanup();
-        budget.take(grants.withPrefix(cleanup.destination, cleanup.deletions).keys().iterator(), key -> ByteString.EMPTY)
+        budget.take(
+                        grants.withPrefix(cleanup.destination, cleanup.deletions)
+                                .keys()
+                                .iterator(),
+                        key -> ByteString.EMPTY)
                 .forEach(grants::remove);
         if (!budget.hasRoom()) {
             call.advanced().afterRunningMicros(PageBudget.CLEANUP_PAUSE_MICROS, cleanup);

@@ -1,25 +1,26 @@
 package org.kingcobra.market;
 
-import org.kingcobra.market.MarketEvents.TopicMessage;
-import org.kingcobra.bft.service.TimerId;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.schema.Since;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.ServiceIndex;
-import org.kingcobra.market.MarketCommands.PublishMessage;
-import java.util.Optional;
-import org.kingcobra.market.MarketCommands.MessagePage;
-import org.kingcobra.bft.service.MapRange;
-import java.util.List;
-import org.kingcobra.bft.service.LeasedMap;
-import java.util.Iterator;
 import com.google.common.collect.Iterables;
-import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.market.MarketCommands.FetchMessages;
-import org.kingcobra.bft.service.Definition;
-import java.util.Comparator;
-import org.kingcobra.bft.model.ClientId;
 import com.google.common.collect.Iterators;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.Since;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.bft.service.ServiceIndex;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.market.MarketCommands.FetchMessages;
+import org.kingcobra.market.MarketCommands.MessagePage;
+import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MarketEvents.TopicMessage;
+
 /**
  * Stores the messages of all topics, and deletes them after their retention period. Each message is charged to its publisher.
  *
@@ -51,7 +52,9 @@ final class TopicLog {
         }
 
         long keptMicros() {
-            return retentionMicros == 0 ? TimeUnit.MICROSECONDS.convert(MarketLimits.DEFAULT_RETENTION) : retentionMicros;
+            return retentionMicros == 0
+                    ? TimeUnit.MICROSECONDS.convert(MarketLimits.DEFAULT_RETENTION)
+                    : retentionMicros;
         }
 
         Topic with(long first, long next, long periodEnd) {
@@ -89,7 +92,8 @@ final class TopicLog {
     TopicMessage append(PublishMessage command, Topic topic, ClientId owner, Invocation call) {
         String name = command.topic();
         long number = Math.max(topic.nextNumber, call.advanced().idFloor());
-        TopicMessage message = new TopicMessage(number, call.advanced().ordered().operation(), command.body(), command.type());
+        TopicMessage message =
+                new TopicMessage(number, call.advanced().ordered().operation(), command.body(), command.type());
         messages.put(new NamedPosition(name, number), message);
         long periodEnd = topic.periodEndMicros;
         if (runningMicros(call) >= periodEnd && call.advanced().nowMicros() > 0) {
@@ -110,13 +114,15 @@ final class TopicLog {
     /** The owner pays for the topic's record, and for its timer, which this sets if it is missing. */
     private void save(String name, Topic topic, ClientId owner, Invocation call) {
         MarketService.onAccountOf(owner, call, () -> {
-            Optional<TimerId> timer = topic.expiry.or(() -> oldestPeriod(name, topic).map(period -> {
-                long leftMicros = period.endMicros + topic.keptMicros() - runningMicros(call);
-                return call.advanced()
-                        .onBehalfOf(owner)
-                        .advanced()
-                        .afterRunningMicros(Math.max(PageBudget.CLEANUP_PAUSE_MICROS, leftMicros), new TopicExpiry(name));
-            }));
+            Optional<TimerId> timer =
+                    topic.expiry.or(() -> oldestPeriod(name, topic).map(period -> {
+                        long leftMicros = period.endMicros + topic.keptMicros() - runningMicros(call);
+                        return call.advanced()
+                                .onBehalfOf(owner)
+                                .advanced()
+                                .afterRunningMicros(
+                                        Math.max(PageBudget.CLEANUP_PAUSE_MICROS, leftMicros), new TopicExpiry(name));
+                    }));
             topics.replace(name, topic.with(topic.retentionMicros, timer));
         });
     }
@@ -144,27 +150,35 @@ final class TopicLog {
             long first = remove(name, topic.firstNumber, oldest.get().endNumber, budget);
             topic = topic.with(first, topic.nextNumber, topic.periodEndMicros);
         }
-        save(name, topic.with(topic.retentionMicros, Optional.empty()), topics.owner(name).orElseThrow(), call);
+        save(
+                name,
+                topic.with(topic.retentionMicros, Optional.empty()),
+                topics.owner(name).orElseThrow(),
+                call);
     }
 
     /** Removes the messages of a deleted topic gradually. A later topic of that name has higher numbers. */
     void delete(String name, Topic topic, ClientId owner, Invocation call) {
         topic.expiry.ifPresent(call::cancel);
-        MarketService.onAccountOf(owner, call, () -> clean(new TopicCleanup(name, topic.firstNumber, topic.nextNumber), call));
+        MarketService.onAccountOf(
+                owner, call, () -> clean(new TopicCleanup(name, topic.firstNumber, topic.nextNumber), call));
     }
 
     private void clean(TopicCleanup cleanup, Invocation call) {
         long next = remove(cleanup.topic, cleanup.fromNumber, cleanup.endNumber, PageBudget.ofCleanup());
         if (next < cleanup.endNumber) {
             call.advanced()
-                    .afterRunningMicros(PageBudget.CLEANUP_PAUSE_MICROS, new TopicCleanup(cleanup.topic, next, cleanup.endNumber));
+                    .afterRunningMicros(
+                            PageBudget.CLEANUP_PAUSE_MICROS, new TopicCleanup(cleanup.topic, next, cleanup.endNumber));
         }
     }
 
     /** Removes messages and their periods within a budget, and returns the number at which to continue. */
     private long remove(String name, long fromNumber, long endNumber, PageBudget budget) {
-        Iterator<NamedPosition> keys =
-                from(messages, name, fromNumber).before(new NamedPosition(name, endNumber)).keys().iterator();
+        Iterator<NamedPosition> keys = from(messages, name, fromNumber)
+                .before(new NamedPosition(name, endNumber))
+                .keys()
+                .iterator();
         long next = fromNumber;
         while (budget.hasRoom()) {
             if (!keys.hasNext()) {
@@ -186,16 +200,21 @@ final class TopicLog {
                 : Iterators.transform(
                         Iterators.mergeSorted(
                                 fetch.types().stream()
-                                        .map(type -> from(messagesByType.withKey(type), name, fetch.fromNumber()).keys().iterator())
+                                        .map(type -> from(messagesByType.withKey(type), name, fetch.fromNumber())
+                                                .keys()
+                                                .iterator())
                                         .toList(),
                                 Comparator.comparingLong(NamedPosition::number)),
                         position -> messages.get(position).orElseThrow());
         PageBudget budget = PageBudget.ofAnswer(fetch.most());
         List<TopicMessage> page = budget.take(wanted, TopicMessage::body);
-        return new MessagePage(page, budget.hasRoom() ? topic.nextNumber : Iterables.getLast(page).number() + 1);
+        return new MessagePage(
+                page,
+                budget.hasRoom() ? topic.nextNumber : Iterables.getLast(page).number() + 1);
     }
 
-    private static MapRange<NamedPosition, TopicMessage> from(MapRange<NamedPosition, TopicMessage> all, String name, long number) {
+    private static MapRange<NamedPosition, TopicMessage> from(
+            MapRange<NamedPosition, TopicMessage> all, String name, long number) {
         return all.withPrefix(name).from(new NamedPosition(name, number));
     }
 

@@ -53,6 +53,9 @@ import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketService;
+import org.kingcobra.market.MessagingCommands.GrantRight;
+import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.Right;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.TypeId;
 import org.kingcobra.market.TypeTerms;
@@ -167,7 +170,8 @@ class CustomersTest {
         for (int vandal = 0; vandal <= MarketLimits.QUEUES / MarketLimits.QUEUES_PER_CLIENT; vandal++) {
             String name = "vandal " + vandal;
             signUp("acme", name);
-            flood(i -> use(Resource.QUEUES, name));
+            IntStream.range(0, MarketLimits.QUEUES_PER_CLIENT)
+                    .forEach(i -> use(Resource.QUEUES, name).orThrow());
         }
 
         use(Resource.QUEUES, "buyer").orThrow();
@@ -210,6 +214,7 @@ class CustomersTest {
     @Test
     void anItemWhoseClaimExpiresIsChargedToItsPublisherAgain() {
         buyer.call(new CreateQueue("jobs", 1));
+        buyer.call(new GrantRight("jobs", Right.CLAIM, new Grantee.OneClient(seller.id())));
         StorageOf own = new StorageOf(List.of(seller.id()));
         long before = seller.call(own).get(0).bytes();
         buyer.call(new Enqueue("jobs", ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES])));

@@ -3,7 +3,9 @@ package org.kingcobra.market;
 import static org.kingcobra.bft.model.Invariants.check;
 import static org.kingcobra.market.MarketBench.bytes;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -39,6 +42,25 @@ import org.kingcobra.market.MarketCommands.ReplyToRequest;
 import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketCommands.Unsubscribe;
 import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
+import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import org.kingcobra.market.MessagingCommands.GrantRight;
+import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.ListDeadLetters;
+import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.LookUpPosition;
+import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
+import org.kingcobra.market.MessagingCommands.RetryItems;
+import org.kingcobra.market.MessagingCommands.RevokeRight;
+import org.kingcobra.market.MessagingCommands.Right;
+import org.kingcobra.market.MessagingCommands.SetRetention;
+import org.kingcobra.market.MessagingCommands.StorePosition;
 import org.kingcobra.testing.StubClient;
 
 /** One example of every command as the client writes it. */
@@ -84,6 +106,7 @@ final class GoldenCommands {
         put(commands, "enqueue", client -> client.submit(new Enqueue("work", bytes("dig"))));
         put(commands, "claim", client -> client.submit(new ClaimItem("work", 1_000_000)));
         put(commands, "acknowledge", client -> client.submit(new Acknowledge("work", 4)));
+        putMessaging(commands);
         RequestId traded = new RequestId(MarketBench.BELLA.id(), MessageId.assigned(1));
         commands.put("pay-fee", NamedRequest.payloadOf(new Payments.PayFee(traded)));
         commands.put("settle-trade", NamedRequest.payloadOf(new Payments.SettleTrade(traded, /* toSeller= */ true)));
@@ -121,5 +144,30 @@ final class GoldenCommands {
         }));
         check(!unanswered.isDone(), "%s was answered", name);
         commands.put(name, written.get());
+    }
+
+    private static void putMessaging(Map<String, ByteString> commands) {
+        List<Long> numbers = List.of(4L, 5L);
+        Duration minute = Duration.ofMinutes(1);
+        ImmutableMap.<String, Request<?>>builder()
+                .put("grant-right", new GrantRight("work", Right.CLAIM, new Grantee.OneClient(SELLER)))
+                .put("revoke-right", new RevokeRight("news", Right.SUBSCRIBE, new Grantee.PartyStaff("acme")))
+                .put("grantees", new ListGrantees("work", Right.ENQUEUE, Optional.of(new Grantee.Everybody())))
+                .put("configure-queue", new ConfigureQueue("work", Optional.of(9), Optional.of(3)))
+                .put("claim-items", new ClaimItems("work", 2, minute))
+                .put("acknowledge-items", new AcknowledgeItems("work", numbers))
+                .put("extend-leases", new ExtendLeases("work", numbers, minute))
+                .put("retry-items", new RetryItems("work", numbers, minute))
+                .put("give-back-items", new GiveBackItems("work", numbers))
+                .put("dead-letters", new ListDeadLetters("work", 3))
+                .put("requeue-dead-letters", new RequeueDeadLetters("work", numbers))
+                .put("discard-dead-letters", new DiscardDeadLetters("work", numbers))
+                .put("look-up-queue", new LookUpQueue("work"))
+                .put("queues", new ListQueues())
+                .put("set-retention", new SetRetention("news", minute))
+                .put("look-up-position", new LookUpPosition("news"))
+                .put("store-position", new StorePosition("news", 7))
+                .buildOrThrow()
+                .forEach((name, request) -> commands.put(name, NamedRequest.payloadOf(request)));
     }
 }

@@ -46,8 +46,16 @@ class OfferIndexMigrationTest {
                 new SellerSelector(service, new RequestStore(service, new ReadAccess(ClientId.AUTHORITY)), catalog);
         service.command(Choose.class, (choose, call) -> {
             PurchaseOrder order = new PurchaseOrder(
-                    MessageId.assigned(1), GOODS, Optional.empty(), 100, List.of(), 0, ByteString.EMPTY, Optional.empty());
-            List<ClientId> tried = choose.failedSellers.stream().map(selector::account).toList();
+                    MessageId.assigned(1),
+                    GOODS,
+                    Optional.empty(),
+                    100,
+                    List.of(),
+                    0,
+                    ByteString.EMPTY,
+                    Optional.empty());
+            List<ClientId> tried =
+                    choose.failedSellers.stream().map(selector::account).toList();
             return selector.choose(call.client(), order, tried, call).price();
         });
         service.query(IsIndexed.class, query -> catalog.shelves().isReady());

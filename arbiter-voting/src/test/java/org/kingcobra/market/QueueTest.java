@@ -1,28 +1,8 @@
 package org.kingcobra.market;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Tag;
-import org.kingcobra.market.MessagingCommands.RetryItems;
-import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
-import org.kingcobra.market.MessagingCommands.QueueBacklog;
-import java.util.Optional;
-import org.kingcobra.market.MessagingCommands.LookUpQueue;
-import java.util.stream.LongStream;
-import org.kingcobra.market.MessagingCommands.ListQueues;
-import org.kingcobra.market.MessagingCommands.ListDeadLetters;
-import java.util.stream.IntStream;
-import java.time.Instant;
-import org.kingcobra.market.MessagingCommands.GiveBackItems;
-import org.kingcobra.market.MessagingCommands.ExtendLeases;
-import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
-import org.kingcobra.market.MessagingCommands.ConfigureQueue;
-import org.kingcobra.market.MessagingCommands.ClaimedItems;
-import org.kingcobra.market.MessagingCommands.ClaimItems;
-import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
-import org.kingcobra.bft.internal.storage.state.StorageBudget;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.market.MarketBench.BELLA;
 import static org.kingcobra.market.MarketBench.BORIS;
 import static org.kingcobra.market.MarketBench.SALLY;
@@ -32,10 +12,17 @@ import static org.kingcobra.market.MarketBench.done;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.market.MarketCommands.Acknowledge;
@@ -45,6 +32,19 @@ import org.kingcobra.market.MarketCommands.DeleteQueue;
 import org.kingcobra.market.MarketCommands.Enqueue;
 import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MarketEvents.Removal;
+import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.ClaimedItems;
+import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
+import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import org.kingcobra.market.MessagingCommands.ListDeadLetters;
+import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.QueueBacklog;
+import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
+import org.kingcobra.market.MessagingCommands.RetryItems;
 
 class QueueTest {
     private static final Duration LEASE = Duration.ofSeconds(30);
@@ -143,7 +143,9 @@ class QueueTest {
 
         ClaimedItems first = boris.call(new ClaimItems("work", 5, LEASE));
 
-        assertEquals(List.of(large, large), first.items().stream().map(QueueItem::body).toList());
+        assertEquals(
+                List.of(large, large),
+                first.items().stream().map(QueueItem::body).toList());
         assertTrue(first.hasMore());
         assertEquals(List.of(), boris.call(new AcknowledgeItems("work", List.of(1L, 2L))));
         assertThrows(IllegalArgumentException.class, () -> new Enqueue("work", large.concat(bytes("x"))));
@@ -198,7 +200,8 @@ class QueueTest {
         }
 
         assertEquals(MarketLimits.DEFAULT_DELIVERIES, crashes);
-        assertEquals(List.of(new QueueItem(1, BELLA.id(), crashes, bytes("x"))), bella.call(new ListDeadLetters("work", 0)));
+        assertEquals(
+                List.of(new QueueItem(1, BELLA.id(), crashes, bytes("x"))), bella.call(new ListDeadLetters("work", 0)));
         assertEquals(List.of(3L), claimAll());
         assertEquals(List.of(), boris.call(new AcknowledgeItems("work", List.of(2L, 3L))));
     }
@@ -216,7 +219,9 @@ class QueueTest {
         assertEquals(List.of(3L), bella.call(new DiscardDeadLetters("work", List.of(1L, 3L))));
         assertEquals(List.of(1L), bella.call(new RequeueDeadLetters("work", List.of(1L, 2L))));
 
-        assertEquals(new QueueItem(2, BELLA.id(), 1, bytes("x")), boris.call(new ClaimItem("work", 5)).item());
+        assertEquals(
+                new QueueItem(2, BELLA.id(), 1, bytes("x")),
+                boris.call(new ClaimItem("work", 5)).item());
         assertEquals(0, bella.call(new LookUpQueue("work")).deadLetters());
     }
 
@@ -235,7 +240,9 @@ class QueueTest {
                         new QueueBacklog("empty", BELLA.id(), false, 0, 0, 0, Optional.empty())),
                 bella.call(new ListQueues()));
         boris.call(new Acknowledge("work", 1));
-        assertEquals(Optional.of(first.plusSeconds(60)), bella.call(new LookUpQueue("work")).oldest());
+        assertEquals(
+                Optional.of(first.plusSeconds(60)),
+                bella.call(new LookUpQueue("work")).oldest());
         assertEquals(List.of(), boris.call(new ListQueues()));
     }
 

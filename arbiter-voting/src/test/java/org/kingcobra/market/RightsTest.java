@@ -1,66 +1,69 @@
 package org.kingcobra.market;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.kingcobra.market.MarketEvents.TypedMessage;
-import java.util.TreeSet;
-import org.kingcobra.market.MarketEvents.TopicMessage;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.market.MarketCommands.Subscribe;
-import java.util.stream.Stream;
-import org.kingcobra.market.MessagingCommands.StorePosition;
-import org.kingcobra.market.MessagingCommands.SetRetention;
-import java.util.Set;
-import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.market.MessagingCommands.Right;
-import org.kingcobra.market.MessagingCommands.RevokeRight;
-import org.kingcobra.market.MessagingCommands.RetryItems;
-import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
-import org.kingcobra.bft.Request;
-import org.kingcobra.market.MarketCommands.PublishMessage;
-import org.kingcobra.bft.admin.Permit;
-import java.util.Optional;
-import java.util.Map;
-import org.kingcobra.market.MessagingCommands.LookUpQueue;
-import org.kingcobra.market.MessagingCommands.LookUpPosition;
-import org.kingcobra.market.MessagingCommands.ListQueues;
-import org.kingcobra.market.MessagingCommands.ListGrantees;
-import org.kingcobra.market.MessagingCommands.ListDeadLetters;
-import java.util.List;
-import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.market.MarketEvents.ItemsReady;
-import java.time.Instant;
-import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.market.MessagingCommands.Grantee;
-import org.kingcobra.market.MessagingCommands.GrantRight;
-import org.kingcobra.market.MessagingCommands.GiveBackItems;
-import org.kingcobra.market.MarketCommands.FetchMessages;
-import org.kingcobra.market.MessagingCommands.ExtendLeases;
-import org.kingcobra.market.MarketCommands.Enqueue;
-import java.time.Duration;
-import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
-import org.kingcobra.market.MarketCommands.DeleteTopic;
-import org.kingcobra.market.MarketCommands.DeleteQueue;
-import org.kingcobra.market.MarketCommands.CreateTopic;
-import org.kingcobra.market.MarketCommands.CreateQueue;
-import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.market.MessagingCommands.ConfigureQueue;
-import org.kingcobra.bft.Command;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.Client;
-import org.kingcobra.market.MessagingCommands.ClaimItems;
-import org.kingcobra.market.MarketCommands.ClaimItem;
+
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
-import org.kingcobra.market.MarketCommands.Acknowledge;
-import org.kingcobra.bft.admin.ClientRequests.PermitClient;
-import org.kingcobra.bft.admin.ClientRequests.AssignRole;
-import org.junit.jupiter.params.provider.EnumSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.admin.ClientRequests.AssignRole;
+import org.kingcobra.bft.admin.ClientRequests.PermitClient;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.market.MarketCommands.Acknowledge;
+import org.kingcobra.market.MarketCommands.ClaimItem;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.CreateTopic;
+import org.kingcobra.market.MarketCommands.DeleteQueue;
+import org.kingcobra.market.MarketCommands.DeleteTopic;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.FetchMessages;
+import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MarketCommands.Subscribe;
+import org.kingcobra.market.MarketEvents.ItemsReady;
+import org.kingcobra.market.MarketEvents.TopicMessage;
+import org.kingcobra.market.MarketEvents.TypedMessage;
+import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
+import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import org.kingcobra.market.MessagingCommands.GrantRight;
+import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.ListDeadLetters;
+import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.LookUpPosition;
+import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
+import org.kingcobra.market.MessagingCommands.RetryItems;
+import org.kingcobra.market.MessagingCommands.RevokeRight;
+import org.kingcobra.market.MessagingCommands.Right;
+import org.kingcobra.market.MessagingCommands.SetRetention;
+import org.kingcobra.market.MessagingCommands.StorePosition;
+
 /** The access to queues and topics in a group of parties. */
 class RightsTest {
     private static final List<String> PARTIES = List.of("acme", "bolt", "cedar", "delta");
@@ -77,7 +80,8 @@ class RightsTest {
     RightsTest() {
         group.advanceTo(Instant.parse("2030-01-01T00:00:00Z"));
         for (String party : List.of("acme", "bolt")) {
-            group.client(party).call(new AssignRole(staff(party, party + " page").id(), Permit.Role.REGISTRAR));
+            group.client(party)
+                    .call(new AssignRole(staff(party, party + " page").id(), Permit.Role.REGISTRAR));
         }
         office.call(new CreateQueue("jobs"));
         office.call(new CreateTopic("jobs"));
@@ -99,8 +103,12 @@ class RightsTest {
         Set<Right> rights = new TreeSet<>();
         for (Right right : Right.values()) {
             List<Boolean> allowed = new ArrayList<>();
-            requestsOf(right).forEach(request -> allowed.add(!client.submit(request).join().is(MarketStatus.RIGHT_NOT_GRANTED)));
-            eventsOf(right).forEach(topic -> allowed.add(group.unwrap(BatchExecutor.class).mayRead(client.id(), topic)));
+            requestsOf(right)
+                    .forEach(request ->
+                            allowed.add(!client.submit(request).join().is(MarketStatus.RIGHT_NOT_GRANTED)));
+            eventsOf(right)
+                    .forEach(topic ->
+                            allowed.add(group.unwrap(BatchExecutor.class).mayRead(client.id(), topic)));
             assertEquals(1, allowed.stream().distinct().count(), right + ": " + allowed);
             if (allowed.get(0)) {
                 rights.add(right);
@@ -124,7 +132,11 @@ class RightsTest {
                         new AcknowledgeItems("jobs", first));
             case PUBLISH -> List.of(new PublishMessage("jobs", TEXT, "urgent"));
             case SUBSCRIBE ->
-                List.of(new Subscribe("jobs"), new FetchMessages("jobs", 1, 1), new LookUpPosition("jobs"), new StorePosition("jobs", 1));
+                List.of(
+                        new Subscribe("jobs"),
+                        new FetchMessages("jobs", 1, 1),
+                        new LookUpPosition("jobs"),
+                        new StorePosition("jobs", 1));
         };
     }
 
@@ -132,7 +144,9 @@ class RightsTest {
         return switch (right) {
             case CLAIM -> List.of(NamedRequest.topic(ItemsReady.class, "jobs"));
             case SUBSCRIBE ->
-                List.of(NamedRequest.topic(TopicMessage.class, "jobs"), NamedRequest.topic(TypedMessage.class, "jobs/urgent"));
+                List.of(
+                        NamedRequest.topic(TopicMessage.class, "jobs"),
+                        NamedRequest.topic(TypedMessage.class, "jobs/urgent"));
             case ENQUEUE, PUBLISH -> List.of();
         };
     }
@@ -147,7 +161,11 @@ class RightsTest {
             assertEquals(Set.of(Right.values()), rightsOf(insider));
         }
         for (Client outsider : List.of(
-                customer("acme", "ann"), group.client("acme page"), customer("bolt", "ben"), staff("bolt", "rival"), group.client("bolt"))) {
+                customer("acme", "ann"),
+                group.client("acme page"),
+                customer("bolt", "ben"),
+                staff("bolt", "rival"),
+                group.client("bolt"))) {
             assertEquals(Set.of(), rightsOf(outsider));
             assertRefused(MarketStatus.RIGHT_NOT_GRANTED, outsider, new LookUpQueue("jobs"));
             assertEquals(List.of(), outsider.call(new ListQueues()));
@@ -181,7 +199,8 @@ class RightsTest {
     void aGranteeManagesNothingAndStaffOnlyDeadLetters() {
         Client partner = staff("bolt", "partner");
         Client worker = staff("acme", "worker");
-        Stream.of(Right.values()).forEach(right -> office.call(new GrantRight("jobs", right, new Grantee.PartyStaff("bolt"))));
+        Stream.of(Right.values())
+                .forEach(right -> office.call(new GrantRight("jobs", right, new Grantee.PartyStaff("bolt"))));
 
         for (Request<?> request : List.<Request<?>>of(
                 new ListDeadLetters("jobs", 0),
@@ -206,12 +225,19 @@ class RightsTest {
 
     @Test
     void aMistypedGranteeAndAMissingGrantAreRefused() {
-        assertRefused(MarketStatus.GRANTEE_UNKNOWN, office, new GrantRight("jobs", Right.CLAIM, new Grantee.PartyStaff("blot")));
         assertRefused(
                 MarketStatus.GRANTEE_UNKNOWN,
                 office,
-                new GrantRight("jobs", Right.CLAIM, new Grantee.OneClient(ServiceHarness.identity("nobody").id())));
-        assertRefused(MarketStatus.GRANT_UNKNOWN, office, new RevokeRight("jobs", Right.CLAIM, new Grantee.Everybody()));
+                new GrantRight("jobs", Right.CLAIM, new Grantee.PartyStaff("blot")));
+        assertRefused(
+                MarketStatus.GRANTEE_UNKNOWN,
+                office,
+                new GrantRight(
+                        "jobs",
+                        Right.CLAIM,
+                        new Grantee.OneClient(ServiceHarness.identity("nobody").id())));
+        assertRefused(
+                MarketStatus.GRANT_UNKNOWN, office, new RevokeRight("jobs", Right.CLAIM, new Grantee.Everybody()));
     }
 
     @Test
@@ -225,7 +251,8 @@ class RightsTest {
 
         assertRefused(MarketStatus.NAME_TAKEN, ben, new CreateQueue("jobs"));
         assertRefused(MarketStatus.NAME_TAKEN, ben, new CreateTopic("jobs"));
-        assertFalse(group.unwrap(BatchExecutor.class).mayRead(ben.id(), eventsOf(Right.SUBSCRIBE).get(0)));
+        assertFalse(group.unwrap(BatchExecutor.class)
+                .mayRead(ben.id(), eventsOf(Right.SUBSCRIBE).get(0)));
         Client worker = staff("acme", "worker");
         worker.call(new CreateQueue("jobs"));
         worker.call(new CreateTopic("jobs"));
@@ -241,7 +268,9 @@ class RightsTest {
         ann.call(new PublishMessage("own", TEXT));
         int stored = 0;
         for (int bytes = MarketLimits.MESSAGE_BYTES; bytes > 0; bytes /= 2) {
-            while (ann.submit(new Enqueue("own", ByteString.copyFrom(new byte[bytes]))).join().isDone()) {
+            while (ann.submit(new Enqueue("own", ByteString.copyFrom(new byte[bytes])))
+                    .join()
+                    .isDone()) {
                 stored++;
             }
         }
@@ -251,7 +280,8 @@ class RightsTest {
 
         assertEquals(1, ann.call(new FetchMessages("own", 1, 9)).messages().size());
         for (int left = stored; left > 0; left--) {
-            ann.call(new Acknowledge("own", ann.call(new ClaimItem("own", 1_000)).item().number()));
+            ann.call(new Acknowledge(
+                    "own", ann.call(new ClaimItem("own", 1_000)).item().number()));
         }
         assertEquals(stored + 1, ann.call(new Enqueue("own", TEXT)).number());
     }

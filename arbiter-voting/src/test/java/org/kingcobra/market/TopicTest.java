@@ -1,10 +1,5 @@
 package org.kingcobra.market;
 
-import org.kingcobra.market.MessagingCommands.StorePosition;
-import org.kingcobra.market.MessagingCommands.SetRetention;
-import org.kingcobra.market.MessagingCommands.LookUpPosition;
-import java.util.stream.IntStream;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.kingcobra.market.MarketBench.BELLA;
@@ -13,9 +8,11 @@ import static org.kingcobra.market.MarketBench.bytes;
 import static org.kingcobra.market.MarketBench.done;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +33,9 @@ import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketCommands.Unsubscribe;
 import org.kingcobra.market.MarketEvents.TopicMessage;
 import org.kingcobra.market.MarketEvents.TypedMessage;
+import org.kingcobra.market.MessagingCommands.LookUpPosition;
+import org.kingcobra.market.MessagingCommands.SetRetention;
+import org.kingcobra.market.MessagingCommands.StorePosition;
 
 class TopicTest {
     private final MarketBench bench = MarketBench.empty();
@@ -193,7 +193,8 @@ class TopicTest {
         assertEquals(List.of(1L), numbers(1, 1));
         bella.call(new SetRetention("news", Duration.ofHours(1)));
         bench.harness.advance(Duration.ofSeconds(1));
-        assertEquals("2501", boris.submit(new FetchMessages("news", 1, 1)).join().explanation());
+        assertEquals(
+                "2501", boris.submit(new FetchMessages("news", 1, 1)).join().explanation());
     }
 
     @Test
@@ -267,7 +268,8 @@ class TopicTest {
         bench.refused(MarketStatus.TOPIC_UNKNOWN, () -> boris.submit(new Unsubscribe("news")));
         done(boris.submit(new CreateTopic("news")));
         assertEquals(2, done(bella.submit(new Subscribe("news"))));
-        assertEquals(List.of(), done(bella.submit(new FetchMessages("news", 2, 10))).messages());
+        assertEquals(
+                List.of(), done(bella.submit(new FetchMessages("news", 2, 10))).messages());
     }
 
     @Test

@@ -1,32 +1,34 @@
 package org.kingcobra.market;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.kingcobra.market.typed.Worker;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.market.typed.Subscriber;
-import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.RefusedException;
-import org.kingcobra.market.MarketCommands.PublishMessage;
-import org.kingcobra.market.MessagingCommands.LookUpQueue;
-import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.Ledger;
-import java.util.stream.IntStream;
-import org.kingcobra.bft.Identities;
-import java.io.IOException;
-import org.kingcobra.market.MarketCommands.Enqueue;
-import org.kingcobra.market.MarketCommands.CreateTopic;
-import org.kingcobra.market.MarketCommands.CreateQueue;
-import java.util.concurrent.CountDownLatch;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.Client;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.CreateTopic;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.typed.Subscriber;
+import org.kingcobra.market.typed.Worker;
+
 /** The threads of a worker and a subscriber, on an embedded group. */
 class WorkerIT {
     private static ReplicaGroup group() {

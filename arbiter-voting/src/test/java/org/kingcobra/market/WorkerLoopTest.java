@@ -1,31 +1,33 @@
 package org.kingcobra.market;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.kingcobra.market.typed.WorkerLoop;
-import org.kingcobra.market.typed.Worker;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.market.MessagingCommands.QueueBacklog;
-import java.util.Optional;
-import org.kingcobra.market.MessagingCommands.LookUpQueue;
-import java.util.stream.LongStream;
-import java.util.List;
-import java.util.stream.IntStream;
-import java.time.Instant;
-import java.io.IOException;
-import org.kingcobra.market.MarketCommands.Enqueue;
-import java.time.Duration;
-import org.kingcobra.market.MarketCommands.DeleteQueue;
-import org.kingcobra.market.MarketCommands.CreateQueue;
-import org.kingcobra.market.MessagingCommands.ConfigureQueue;
-import org.kingcobra.bft.Client;
-import org.kingcobra.market.MessagingCommands.ClaimItems;
-import org.kingcobra.market.MarketCommands.ClaimItem;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import static org.kingcobra.market.MarketBench.BORIS;
 import static org.kingcobra.market.MarketBench.BELLA;
+import static org.kingcobra.market.MarketBench.BORIS;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.market.MarketCommands.ClaimItem;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.DeleteQueue;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.QueueBacklog;
+import org.kingcobra.market.typed.Worker;
+import org.kingcobra.market.typed.WorkerLoop;
+
 /** A worker in virtual time. Its handlers run when a test lets them. */
 class WorkerLoopTest {
     private final MarketBench bench = MarketBench.empty();
@@ -38,7 +40,8 @@ class WorkerLoopTest {
     }
 
     private WorkerLoop start(int atOnce, Worker.Handler handler) {
-        WorkerLoop loop = new WorkerLoop(bench.client(BORIS), "work", new Worker.Options(atOnce), handler, handlers::add);
+        WorkerLoop loop =
+                new WorkerLoop(bench.client(BORIS), "work", new Worker.Options(atOnce), handler, handlers::add);
         loop.start();
         return loop;
     }
@@ -158,7 +161,8 @@ class WorkerLoopTest {
         runHandlers();
         assertTrue(loop.stopped().isDone());
         assertEquals(21, handled.size());
-        assertEquals(new QueueBacklog("work", BELLA.id(), false, 29, 0, 0, backlog().oldest()), backlog());
+        assertEquals(
+                new QueueBacklog("work", BELLA.id(), false, 29, 0, 0, backlog().oldest()), backlog());
     }
 
     @Test

@@ -1,24 +1,25 @@
 package org.kingcobra.market.typed;
 
-import org.kingcobra.market.MarketEvents.TopicMessage;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.market.MarketCommands.Subscribe;
-import org.kingcobra.market.MessagingCommands.StorePosition;
-import java.util.concurrent.Semaphore;
-import org.kingcobra.bft.RefusedException;
-import org.kingcobra.market.MarketCommands.MessagePage;
-import org.kingcobra.market.MarketStatus;
-import org.kingcobra.market.MarketLimits;
-import org.kingcobra.market.MessagingCommands.LookUpPosition;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.List;
-import org.kingcobra.market.MarketCommands.FetchMessages;
-import java.util.concurrent.CountDownLatch;
-import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Answer;
 import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.market.MarketCommands.FetchMessages;
+import org.kingcobra.market.MarketCommands.MessagePage;
+import org.kingcobra.market.MarketCommands.Subscribe;
+import org.kingcobra.market.MarketEvents.TopicMessage;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.MessagingCommands.LookUpPosition;
+import org.kingcobra.market.MessagingCommands.StorePosition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Passes the messages of a topic to a handler in their order, and goes on where the same client has stopped before.
  *
@@ -109,7 +110,11 @@ public final class Subscriber implements AutoCloseable {
                 isFailing = false;
             } catch (Exception e) {
                 if (!isFailing) {
-                    LOG.warn("The subscriber of the topic {} has failed at message {}, and keeps trying", topic, next, e);
+                    LOG.warn(
+                            "The subscriber of the topic {} has failed at message {}, and keeps trying",
+                            topic,
+                            next,
+                            e);
                 }
                 isFailing = true;
                 var unused = Uninterruptibles.awaitUninterruptibly(closed, PAUSE_SECONDS, TimeUnit.SECONDS);
@@ -120,8 +125,8 @@ public final class Subscriber implements AutoCloseable {
     /** Returns false if the subscriber has caught up. */
     private boolean handlePage() throws Exception {
         try {
-            Answer<MessagePage> answer =
-                    client.submit(new FetchMessages(topic, next, MarketLimits.FETCH_MESSAGES)).join();
+            Answer<MessagePage> answer = client.submit(new FetchMessages(topic, next, MarketLimits.FETCH_MESSAGES))
+                    .join();
             if (answer.is(MarketStatus.MESSAGE_NO_LONGER_RETAINED)) {
                 long oldest = Long.parseLong(answer.explanation());
                 handler.onLost(topic, next, oldest);

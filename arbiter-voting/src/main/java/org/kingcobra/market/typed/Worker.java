@@ -1,18 +1,20 @@
 package org.kingcobra.market.typed;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import java.util.concurrent.TimeUnit;
+
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Client;
 import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MarketLimits;
-import java.util.List;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.time.Duration;
-import org.kingcobra.bft.Client;
-import java.util.concurrent.ThreadFactory;
+
 /**
  * Handles the items of a work queue on its own threads, until it is closed.
  *
@@ -48,9 +50,14 @@ public final class Worker implements AutoCloseable {
         private static final Duration LEASE_MIN = WorkerLoop.TICK.multipliedBy(3);
 
         public Options {
-            checkArgument(handlers >= 1 && handlers <= HANDLERS_MAX, "expected 1 to %s handlers, got %s", HANDLERS_MAX, handlers);
             checkArgument(
-                    lease.compareTo(LEASE_MIN) >= 0 && TimeUnit.MICROSECONDS.convert(lease) <= MarketLimits.LEASE_MICROS_MAX,
+                    handlers >= 1 && handlers <= HANDLERS_MAX,
+                    "expected 1 to %s handlers, got %s",
+                    HANDLERS_MAX,
+                    handlers);
+            checkArgument(
+                    lease.compareTo(LEASE_MIN) >= 0
+                            && TimeUnit.MICROSECONDS.convert(lease) <= MarketLimits.LEASE_MICROS_MAX,
                     "expected a lease from three seconds to an hour, got %s",
                     lease);
         }
@@ -67,13 +74,21 @@ public final class Worker implements AutoCloseable {
     private final ThreadLocal<Boolean> isHandler = ThreadLocal.withInitial(() -> false);
 
     private Worker(Client client, String queue, Options options, Handler handler) {
-        ThreadFactory threads = new ThreadFactoryBuilder().setDaemon(false).setNameFormat("kingcobra-worker-%d").build();
+        ThreadFactory threads = new ThreadFactoryBuilder()
+                .setDaemon(false)
+                .setNameFormat("kingcobra-worker-%d")
+                .build();
         handlers = Executors.newFixedThreadPool(options.handlers(), threads);
         ticker = Executors.newSingleThreadScheduledExecutor(threads);
-        loop = new WorkerLoop(client, queue, options, item -> {
-            isHandler.set(true);
-            handler.handle(item);
-        }, handlers);
+        loop = new WorkerLoop(
+                client,
+                queue,
+                options,
+                item -> {
+                    isHandler.set(true);
+                    handler.handle(item);
+                },
+                handlers);
     }
 
     /** Starts a worker that runs this many handlers at once. It throws like {@link #start(Client, String, Options, Handler)}. */
@@ -93,7 +108,8 @@ public final class Worker implements AutoCloseable {
         Worker worker = new Worker(client, queue, options, handler);
         worker.loop.start();
         long millis = WorkerLoop.TICK.toMillis();
-        var unusedTicks = worker.ticker.scheduleWithFixedDelay(worker.loop::tick, millis, millis, TimeUnit.MILLISECONDS);
+        var unusedTicks =
+                worker.ticker.scheduleWithFixedDelay(worker.loop::tick, millis, millis, TimeUnit.MILLISECONDS);
         var unusedEnd = worker.loop.stopped().whenComplete((done, failure) -> {
             worker.ticker.shutdown();
             worker.handlers.shutdown();

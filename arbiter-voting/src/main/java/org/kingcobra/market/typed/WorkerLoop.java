@@ -1,33 +1,34 @@
 package org.kingcobra.market.typed;
 
-import com.google.common.collect.Streams;
-import java.util.stream.Stream;
-import java.util.Set;
-import org.kingcobra.market.MessagingCommands.RetryItems;
-import org.kingcobra.market.MarketCommands.QueueItem;
-import org.jspecify.annotations.Nullable;
-import org.kingcobra.market.MarketLimits;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import com.google.common.collect.Lists;
-import java.util.List;
-import org.kingcobra.market.MarketEvents.ItemsReady;
-import org.kingcobra.market.MessagingCommands.GiveBackItems;
-import org.kingcobra.market.MessagingCommands.ExtendLeases;
-import java.util.concurrent.Executor;
-import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
-import org.kingcobra.bft.Command;
-import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.Client;
-import org.kingcobra.market.MessagingCommands.ClaimItems;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import org.kingcobra.bft.Answer;
-import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
-import org.apiguardian.api.API;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.Command;
+import org.kingcobra.market.MarketCommands.QueueItem;
+import org.kingcobra.market.MarketEvents.ItemsReady;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import org.kingcobra.market.MessagingCommands.RetryItems;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * The logic of a {@link Worker}, without threads or a clock.
  *
@@ -180,7 +181,9 @@ public final class WorkerLoop {
     /** A suspect item is the last one that waits. It starts once a crash can cost no other item a delivery. */
     private void startHandlers() {
         while (running.size() < options.handlers() && !waiting.isEmpty()) {
-            if (hasSuspect && waiting.size() == 1 && (!running.isEmpty() || !finished.isEmpty() || commandsInFlight > 0)) {
+            if (hasSuspect
+                    && waiting.size() == 1
+                    && (!running.isEmpty() || !finished.isEmpty() || commandsInFlight > 0)) {
                 return;
             }
             QueueItem item = waiting.remove();
@@ -198,7 +201,12 @@ public final class WorkerLoop {
             handler.handle(item);
             isDone = true;
         } catch (Exception e) {
-            LOG.warn("The handler of the queue {} has failed in delivery {} of item {}", queue, item.deliveries(), item.number(), e);
+            LOG.warn(
+                    "The handler of the queue {} has failed in delivery {} of item {}",
+                    queue,
+                    item.deliveries(),
+                    item.number(),
+                    e);
         } finally {
             end(item, isDone);
         }
@@ -238,7 +246,8 @@ public final class WorkerLoop {
     /** The group reads each body that it removes, so a batch is limited in bytes too. */
     private void acknowledge() {
         List<QueueItem> batch = new ArrayList<>();
-        for (long bytes = 0; !finished.isEmpty() && batch.size() < MarketLimits.BATCH_ITEMS && bytes < MarketLimits.PAGE_BYTES; ) {
+        for (long bytes = 0;
+                !finished.isEmpty() && batch.size() < MarketLimits.BATCH_ITEMS && bytes < MarketLimits.PAGE_BYTES; ) {
             bytes += finished.element().body().size();
             batch.add(finished.remove());
         }
@@ -249,7 +258,10 @@ public final class WorkerLoop {
                 lost -> {
                     isAcknowledging = false;
                     if (!lost.isEmpty() && !isRepeated) {
-                        LOG.warn("The leases of {} items of the queue {} have ended before their acknowledgment", lost.size(), queue);
+                        LOG.warn(
+                                "The leases of {} items of the queue {} have ended before their acknowledgment",
+                                lost.size(),
+                                queue);
                     }
                 },
                 () -> {
@@ -309,7 +321,10 @@ public final class WorkerLoop {
 
     private void pauseAfter(Throwable failure) {
         if (!isFailing) {
-            LOG.warn("The worker cannot use the queue {}, and keeps trying: {}", queue, String.valueOf(failure.getCause()));
+            LOG.warn(
+                    "The worker cannot use the queue {}, and keeps trying: {}",
+                    queue,
+                    String.valueOf(failure.getCause()));
         }
         isFailing = true;
         isPaused = true;

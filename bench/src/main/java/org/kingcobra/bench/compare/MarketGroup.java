@@ -1,7 +1,9 @@
 package org.kingcobra.bench.compare;
 
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.ItemLoad;
 import org.kingcobra.bench.measure.Load;
@@ -13,9 +15,12 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.Enqueue;
 import org.kingcobra.market.MarketService;
 import org.kingcobra.market.typed.RequestSchema;
 import org.kingcobra.market.typed.TypedMarket;
+import org.kingcobra.market.typed.Worker;
 
 /** A group with the ledger and the market. Many threads share the buyer's client, and one seller returns the text of each order. */
 final class MarketGroup implements MeasuredGroup {
@@ -26,6 +31,11 @@ final class MarketGroup implements MeasuredGroup {
 
     private static final RequestSchema<Text, Text> ECHO = RequestSchema.of(1, "echo", Text.class, Text.class);
     private static final Text ORDER = new Text("x".repeat(ItemLoad.ITEM_BYTES));
+
+    private static final String QUEUE = "jobs";
+    private static final ByteString ITEM = ByteString.copyFrom(new byte[ItemLoad.ITEM_BYTES]);
+    /** As many as the broker has consumers. */
+    private static final int HANDLERS = 8;
 
     private final TlsGroup group;
     private final Client buyer;
@@ -56,9 +66,17 @@ final class MarketGroup implements MeasuredGroup {
             case PAID_REQUESTS ->
                 new ClosedLoop(
                         threads, thread -> buying.buy(ECHO, ORDER, PRICE).join().orThrow());
-            case ITEMS -> WorkQueue.load(buyer, threads);
+            case ITEMS -> items(threads);
             default -> throw new IllegalArgumentException("expected the traffic of a market, got " + traffic);
         };
+    }
+
+    /** The buyer fills a queue, and the seller's worker empties it. */
+    private Load items(int producers) {
+        buyer.call(new CreateQueue(QUEUE));
+        LongAdder consumed = new LongAdder();
+        var unusedAsItEndsWithItsClient = Worker.start(seller, QUEUE, HANDLERS, item -> consumed.increment());
+        return new ItemLoad(producers, producer -> buyer.call(new Enqueue(QUEUE, ITEM)), consumed::sum);
     }
 
     @Override

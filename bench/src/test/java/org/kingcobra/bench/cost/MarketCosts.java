@@ -1,15 +1,13 @@
 package org.kingcobra.bench.cost;
 
-import java.util.stream.LongStream;
-import org.kingcobra.market.MessagingCommands.GiveBackItems;
-import java.time.Duration;
-import org.kingcobra.market.MessagingCommands.ClaimItems;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Request;
@@ -46,6 +44,8 @@ import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketService;
 import org.kingcobra.market.MessageId;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.GiveBackItems;
 import org.kingcobra.market.OrderTerms;
 import org.kingcobra.market.PurchaseOrder;
 import org.kingcobra.market.RequestId;
@@ -165,11 +165,7 @@ public final class MarketCosts {
                 asked(replica, EVE, 64, i -> new CreateTopic("t" + i));
                 for (int topic = 0; topic < 64; topic++) {
                     String name = "t" + topic;
-                    asked(
-                            replica,
-                            BOB,
-                            MarketLimits.FETCH_MESSAGES,
-                            i -> new PublishMessage(name, ByteString.EMPTY));
+                    asked(replica, BOB, MarketLimits.FETCH_MESSAGES, i -> new PublishMessage(name, ByteString.EMPTY));
                 }
                 return commands(64, i -> new DeleteTopic("t" + i));
             })
@@ -222,7 +218,8 @@ public final class MarketCosts {
                 asked(replica, BOB, 256, i -> new Enqueue("q", LARGE.substring(0, 2_000)));
                 List<Long> all = LongStream.rangeClosed(1, 256).boxed().toList();
                 return commands(
-                        256, i -> i % 2 == 0 ? new ClaimItems("q", 256, Duration.ofHours(1)) : new GiveBackItems("q", all));
+                        256,
+                        i -> i % 2 == 0 ? new ClaimItems("q", 256, Duration.ofHours(1)) : new GiveBackItems("q", all));
             })
             .add("acknowledge", replica -> {
                 asked(replica, EVE, 1, i -> queue("q"));

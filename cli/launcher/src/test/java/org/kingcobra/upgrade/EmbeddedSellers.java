@@ -117,13 +117,15 @@ public final class EmbeddedSellers {
         System.out.println("price " + acme.call(new Buy(GOODS, 1_000, "first")).price());
         group.syncClocks();
         Client cheapest = client("shop 0");
-        RequestId old = cheapest.call(new ListOpenRequests(GOODS, cheapest.id())).get(0);
+        RequestId old =
+                cheapest.call(new ListOpenRequests(GOODS, cheapest.id())).get(0);
         cheapest.call(new DeclineRequest(old, "no"));
         System.out.println("passed on at " + bolt.call(new LookUpTrade(old)).price());
         cheapest.call(new WithdrawOffer(GOODS));
         System.out.println("then " + acme.call(new Buy(GOODS, 1_000, "second")).price());
         sell(bolt, "newcomer", 5);
-        System.out.println("newcomer " + order() + " among " + bolt.call(new LookUpTree()).size());
+        System.out.println(
+                "newcomer " + order() + " among " + bolt.call(new LookUpTree()).size());
 
         bolt.call(new MakeSuggestion("one more"));
         acme.call(new DecideSuggestion(1, /* accept= */ true, "good"));

@@ -165,6 +165,7 @@ public final class ConsolePage {
                         new ShareSection(snapshot.shares(), snapshot.money().isPresent()).section(),
                         snapshot.status().flatMap(status -> new ServiceSection(status).section()),
                         Optional.of(new ReplicaSection(snapshot).section(activity)),
+                        new QueueSection(health.waiting().queues(), names).section(),
                         court.filter(state -> !state.members().isEmpty())
                                 .map(state -> new MemberSection(state, names, health.now()).section()),
                         court.filter(state -> !state.openCases().isEmpty())

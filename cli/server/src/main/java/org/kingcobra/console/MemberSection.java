@@ -32,7 +32,8 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                 "Integrity covers proofs, statistical scores and verdicts. Availability is how well a member responds, and it"
                         + " accuses nobody. A score below its alarm is no accusation either."
                         + (court.memberCount() > court.members().size()
-                                ? " This page shows " + Html.number(court.members().size()) + " of "
+                                ? " This page shows "
+                                        + Html.number(court.members().size()) + " of "
                                         + Html.count(court.memberCount(), "member")
                                         + ", among them the arbiters and the recently convicted. Search for a key to see another."
                                 : ""),

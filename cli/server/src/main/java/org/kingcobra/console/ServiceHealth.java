@@ -89,7 +89,7 @@ public record ServiceHealth(
                 readChannels(source, names),
                 types,
                 MemberSample.read(source, names.keySet(), types),
-                WaitingWork.read(source),
+                WaitingWork.read(source, names, now),
                 List.of());
     }
 
@@ -182,15 +182,19 @@ public record ServiceHealth(
         String are = count == 1 ? " is" : " are";
         String servicesHave = Html.count(count, "service") + (count == 1 ? " has" : " have");
         String of = Html.number(count) + " of ";
-        boolean mayOmit = kind == Kind.TYPE_WITHOUT_SELLERS
-                ? types.size() >= TYPES_MAX
-                : FUSION_KINDS.contains(kind) && mayOmitChannels();
+        boolean mayOmit = switch (kind) {
+            case TYPE_WITHOUT_SELLERS -> types.size() >= TYPES_MAX;
+            case QUEUE_BACKLOG -> waiting.queues().size() >= MarketLimits.LISTED_QUEUES;
+            default -> FUSION_KINDS.contains(kind) && mayOmitChannels();
+        };
         String atLeast = mayOmit ? "At least " : "";
         return atLeast
                 + switch (kind) {
                     case FAILING_HANDLER -> servicesHave + " a failing handler";
                     case OVERDUE_WORK -> servicesHave + " overdue work";
                     case WAITING_CASE -> servicesHave + " a case that waits for arbiters";
+                    case QUEUE_BACKLOG ->
+                        Html.count(count, "queue") + (count == 1 ? " has" : " have") + " old items or dead letters";
                     case STALE_CHANNEL -> of + Html.count(channelCount(), "channel") + are + " stale";
                     case TYPE_WITHOUT_SELLERS -> of + Html.count(types.size(), "type") + are + " without sellers";
                     case SILENT_ARBITER -> of + Html.count(arbiters, "arbiter") + are + " silent";

@@ -10,8 +10,8 @@ import org.kingcobra.fusion.service.ChannelSummary;
 /**
  * A finding about the services that an operator should know, although the replicas are healthy.
  *
- * @param subject a service's or a channel's name, {@code CHANNEL/SENSOR}, a type's number, or a key in hexadecimal
- * @param name the subject for people. The owner of a channel or a type has chosen it, but a member never has
+ * @param subject the name of a service, a queue or a channel, {@code CHANNEL/SENSOR}, a type's number, or a key in hexadecimal
+ * @param name the subject for people. The owner of a queue, a channel or a type has chosen it, but a member never has
  * @param evidence empty if the warning accuses nobody
  * @param reason the offense, if there is evidence
  */
@@ -22,6 +22,7 @@ public record ServiceWarning(
         FAILING_HANDLER("It is retried until it succeeds: find the cause in a replica's log, and release a fix."),
         OVERDUE_WORK("Its later timers wait too. If the delay grows, reduce the service's timers or their work."),
         WAITING_CASE("The money stays locked: start or enroll arbiters, or let the authority decide."),
+        QUEUE_BACKLOG("Start or repair its workers, and let its owner requeue or discard the dead letters."),
         STALE_CHANNEL("Check the sensors and their bridge."),
         TYPE_WITHOUT_SELLERS("Orders are refused: start a seller, or delete the type."),
         SILENT_ARBITER("Disputes require arbiters: run kingcobra arbiter."),
@@ -40,9 +41,9 @@ public record ServiceWarning(
             this.advice = advice;
         }
 
-        /** Whether the subject is a service. */
-        public boolean isOfAService() {
-            return this == FAILING_HANDLER || this == OVERDUE_WORK || this == WAITING_CASE;
+        /** Whether the warning is about work that waits, so that its reason has the figures. */
+        public boolean isOfWaitingWork() {
+            return this == FAILING_HANDLER || this == OVERDUE_WORK || this == WAITING_CASE || this == QUEUE_BACKLOG;
         }
 
         String advice() {
@@ -52,7 +53,7 @@ public record ServiceWarning(
 
     /** The kind of client that can cause a warning. Anybody can create keys, channels and types, so this decides how much attention it gets. */
     public enum Owner {
-        /** The operator has named the key, the authority has enrolled it, or it stands for a service of the group. */
+        /** The operator has named the key, the authority has enrolled it, it stands for a service, or it is staff that owns a queue. */
         NAMED,
         /** A member of the court, which has staked a bond. */
         BONDED,

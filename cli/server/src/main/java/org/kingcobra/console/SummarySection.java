@@ -101,9 +101,7 @@ final class SummarySection {
                 Optional.of(new ReplicaSection(snapshot).health()),
                 snapshot.parties().map(state -> new PartySections(state).facts()),
                 court.filter(state -> !state.members().isEmpty())
-                        .map(state -> Html.of(
-                                "<a href='#members'>{}</a>",
-                                Html.count(state.memberCount(), "member"))),
+                        .map(state -> Html.of("<a href='#members'>{}</a>", Html.count(state.memberCount(), "member"))),
                 court.filter(state -> !state.openCases().isEmpty())
                         .map(state -> Html.of("<a href='#cases'>{}</a>", CaseSection.count(state))),
                 snapshot.readAt().map(at -> Html.of("<span>as of {}</span>", at)));

@@ -10,19 +10,24 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork.LateWork;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ServiceWarning.Kind;
 import org.kingcobra.console.ServiceWarning.Owner;
 import org.kingcobra.court.CourtCommands.ListWaitingCases;
 import org.kingcobra.court.CourtCommands.WaitingCases;
+import org.kingcobra.market.MessagingCommands.ListQueues;
 
-/** Overdue work, failing handlers, and cases without arbiters. A service gets at most one warning of each kind. */
-public record WaitingWork(List<LateWork> late, List<WaitingCases> cases) {
-    public static final WaitingWork NONE = new WaitingWork(List.of(), List.of());
+/** Overdue work, failing handlers, cases without arbiters, and work queues. A service gets at most one warning of each kind. */
+public record WaitingWork(List<LateWork> late, List<WaitingCases> cases, List<QueueHealth> queues) {
+    public static final WaitingWork NONE = new WaitingWork(List.of(), List.of(), List.of());
 
-    static WaitingWork read(QuerySource source) {
+    static WaitingWork read(QuerySource source, Map<ClientId, String> names, Instant now) {
         return new WaitingWork(
                 source.call(new ListLateWork()).all(),
-                Lookups.findIn(source, new ListWaitingCases()).orElse(List.of()));
+                Lookups.findIn(source, new ListWaitingCases()).orElse(List.of()),
+                Lookups.findIn(source, new ListQueues()).orElse(List.of()).stream()
+                        .map(queue -> QueueHealth.of(queue, names, now))
+                        .toList());
     }
 
     /** The oldest overdue work of each service that has some. */
@@ -46,7 +51,8 @@ public record WaitingWork(List<LateWork> late, List<WaitingCases> cases) {
         return Streams.concat(
                 failing().stream().map(WaitingWork::ofFailure),
                 overdue().stream().map(WaitingWork::ofBacklog),
-                cases.stream().map(waiting -> ofCases(waiting, now)));
+                cases.stream().map(waiting -> ofCases(waiting, now)),
+                queues.stream().flatMap(queue -> queue.warning().stream()));
     }
 
     private static ServiceWarning ofFailure(LateWork late) {

@@ -131,7 +131,10 @@ class LargeMarketTest {
     void theOverviewOfALargeCourtMissesNoArbiterNoConvictionAndNoSeller() {
         startInMemory();
         addSellers(2 * FEW_SELLERS);
-        List<ClientId> last = sellerNames.keySet().stream().sorted().skip(2L * FEW_SELLERS - 2).toList();
+        List<ClientId> last = sellerNames.keySet().stream()
+                .sorted()
+                .skip(2L * FEW_SELLERS - 2)
+                .toList();
         TypeId rare = new TypeId(9);
         client("acme").call(new DefineType(rare, "rare", Optional.empty()));
         seller(last.get(0)).call(new RegisterOffer(rare, "rare", 1, 0, Optional.empty()));
@@ -159,7 +162,8 @@ class LargeMarketTest {
     }
 
     private Mount[] mounts() {
-        List<ClientId> arbiters = IntStream.range(0, 5).mapToObj(i -> key("arbiter " + i)).toList();
+        List<ClientId> arbiters =
+                IntStream.range(0, 5).mapToObj(i -> key("arbiter " + i)).toList();
         Mount probe = Services.mount("probe", service -> {
             WorkMeter work = Services.unwrap(service, StateSpace.class).work();
             service.action(Measure.class, (measure, call) -> {
@@ -198,13 +202,17 @@ class LargeMarketTest {
 
     /** Each seller is a customer of one party, and offers all types. Those of the second type all have one price. */
     private void addSellers(int total) {
-        for (List<Integer> numbers : Lists.partition(IntStream.range(sellerNames.size(), total).boxed().toList(), 250)) {
-            List<Identity> keys = numbers.stream().map(i -> ServiceHarness.identity("shop " + i)).toList();
+        for (List<Integer> numbers : Lists.partition(
+                IntStream.range(sellerNames.size(), total).boxed().toList(), 250)) {
+            List<Identity> keys = numbers.stream()
+                    .map(i -> ServiceHarness.identity("shop " + i))
+                    .toList();
             List<CompletableFuture<? extends Answer<?>>> answers = new ArrayList<>();
             for (int i = 0; i < keys.size(); i++) {
                 String party = PARTIES.get(numbers.get(i) % PARTIES.size());
                 Client page = client(party + " page");
-                answers.add(page.submit(PermitClient.signedBy(keys.get(i), page.groupId(), party, Permit.KeyRecovery.NONE)));
+                answers.add(page.submit(
+                        PermitClient.signedBy(keys.get(i), page.groupId(), party, Permit.KeyRecovery.NONE)));
                 sellerNames.put(keys.get(i).id(), "shop " + numbers.get(i));
             }
             await(answers);
@@ -217,7 +225,11 @@ class LargeMarketTest {
                 for (int type = 0; type < TYPES.size(); type++) {
                     answers.add(shops.get(i)
                             .submit(new RegisterOffer(
-                                    TYPES.get(type), "goods", prices.get(type), MarketLimits.HOUR_MICROS, Optional.empty())));
+                                    TYPES.get(type),
+                                    "goods",
+                                    prices.get(type),
+                                    MarketLimits.HOUR_MICROS,
+                                    Optional.empty())));
                 }
             }
             await(answers);
@@ -251,7 +263,8 @@ class LargeMarketTest {
             measure(buyer, new Buy(TYPES.get(1), 2_000, "order " + i));
             sums.merge("order at one price", steps.getAndSet(0), Long::sum);
             ClientId seller = sellers.get(i * (sellers.size() / SAMPLES));
-            Trade trade = measure(buyer, new Buy(TYPES.get(2), 2_000, "order " + i, Optional.of(seller), Optional.empty()));
+            Trade trade =
+                    measure(buyer, new Buy(TYPES.get(2), 2_000, "order " + i, Optional.of(seller), Optional.empty()));
             sums.merge("named order", steps.getAndSet(0), Long::sum);
             measure(seller(seller), new Deliver(trade.request(), "poor"));
             sums.merge("reply", steps.getAndSet(0), Long::sum);
@@ -278,10 +291,14 @@ class LargeMarketTest {
                 throw requireNonNull(e.getCause());
             }
         };
-        Client metered = (Client) Proxy.newProxyInstance(Client.class.getClassLoader(), new Class<?>[] {UntypedClient.class}, metering);
+        Client metered = (Client)
+                Proxy.newProxyInstance(Client.class.getClassLoader(), new Class<?>[] {UntypedClient.class}, metering);
         assertEquals(
                 sellerNames.size() + 5,
-                ConsoleSnapshot.read(metered, Map.of(), Instant.EPOCH).court().orElseThrow().memberCount());
+                ConsoleSnapshot.read(metered, Map.of(), Instant.EPOCH)
+                        .court()
+                        .orElseThrow()
+                        .memberCount());
         return steps.getAndSet(0);
     }
 

@@ -59,6 +59,11 @@ public interface Workload {
         return false;
     }
 
+    /** Whether an operator soon permits the clients, makes every second one a customer, and refuses all other keys. */
+    default boolean hasCustomers() {
+        return false;
+    }
+
     /** The key of a client, if that is the same in every run of this {@linkplain #sizeFor size}. */
     default Optional<Identity> identity(int client, Size size) {
         return Optional.empty();

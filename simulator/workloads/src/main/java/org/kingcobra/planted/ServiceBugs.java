@@ -264,15 +264,25 @@ final class ServiceBugs {
                 bug(
                         "queue-place-not-given-back",
                         "an acknowledged item still counts against its queue's capacity",
-                        new Edit(
-                                REQUEST + "Queues",
-                                "queues.replace(command.queue(), queue.without(item.body()));",
-                                "")),
+                        new Edit(REQUEST + "QueueStore", "leased--;", "")),
                 bug(
                         "claimed-item-lost",
                         "an item that was claimed and not acknowledged does not come back",
                         new Edit(
-                                REQUEST + "Queues", "putBack(end.position(), call)", "endLease(end.position(), call)")),
+                                REQUEST + "QueueStore",
+                                "putBack(new Delivery(delivery.number, delivery.publisher, delivery.count, isSuspect), call);",
+                                "remove(delivery.number);")),
+                bug(
+                        "customer-counts-as-staff",
+                        "a customer uses a queue or a topic without a grant",
+                        new Edit(REQUEST + "Rights", "reader.isStaffOf(owner)", "!reader.isInOpenGroup()")),
+                bug(
+                        "message-expires-early",
+                        "a topic deletes its messages before their retention has passed",
+                        new Edit(
+                                REQUEST + "TopicLog",
+                                "TimeUnit.MICROSECONDS.convert(MarketLimits.DEFAULT_RETENTION)",
+                                "MarketLimits.SECOND_MICROS")),
                 bug(
                         "readings-of-another-epoch",
                         "a reading counts although it was signed under other rules",

@@ -94,7 +94,11 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                             ? members(court)
                             : Stream.of(row(client.call(new LookUpMember(names.key(words.get(0))))));
                 case CANDIDATES ->
-                    court.records(client.call(new LookUpTree()).stream().sorted().toList()).stream()
+                    court
+                            .records(client.call(new LookUpTree()).stream()
+                                    .sorted()
+                                    .toList())
+                            .stream()
                             .filter(member -> member.standing() == Standing.GOOD)
                             .sorted(Comparator.comparingInt(
                                     member -> -member.availability().qosMillionths()))

@@ -97,12 +97,17 @@ final class StatusDetections {
             warnings.forEach(each -> detections.add(new Detection(
                     Ascii.toLowerCase(kind.name()), each.subject(), each.name(), each.evidenceWord(), each.reason())));
         });
+        health.waiting().queues().stream()
+                .filter(queue -> queue.backlog().depth() > 0 && queue.warning().isEmpty())
+                .limit(NAMES_SHOWN)
+                .forEach(queue ->
+                        lines.accept("The queue " + queue.backlog().queue() + " has " + queue.contents() + "."));
     }
 
     private static String line(ServiceHealth health, List<ServiceWarning> alike) {
         ServiceWarning first = alike.get(0);
         boolean accuses = first.evidence().isPresent();
-        boolean showsReasons = accuses || first.kind().isOfAService();
+        boolean showsReasons = accuses || first.kind().isOfWaitingWork();
         String beforeReason = accuses ? " for " : ": ";
         return (accuses ? CaseFormat.LOWER_CAMEL.to(CaseFormat.UPPER_CAMEL, first.evidenceWord()) + ": " : "")
                 + health.headline(first.kind(), alike.size())

@@ -29,6 +29,7 @@ import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.QuerySource;
+import org.kingcobra.console.QueueHealth;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.console.ServiceWarning.Kind;
@@ -139,8 +140,25 @@ final class ServiceMeters implements AutoCloseable {
                     .tag("service", oldest.owner())
                     .register(registry);
         }
+        waiting.queues().stream().filter(queue -> queue.owner() == Owner.NAMED).forEach(queue -> bind(registry, queue));
         text = registry.scrape();
         registry.close();
+    }
+
+    private static void bind(MeterRegistry registry, QueueHealth queue) {
+        Tags tags = Tags.of("queue", queue.backlog().queue());
+        Gauge.builder("kingcobra.queue.items", queue.backlog()::depth)
+                .description("The ready and the claimed items of a work queue")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("kingcobra.queue.oldest.seconds", queue.age().orElse(Duration.ZERO)::toSeconds)
+                .description("The age of a work queue's oldest item")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("kingcobra.queue.dead.letters", queue.backlog()::deadLetters)
+                .description("The dead letters of a work queue")
+                .tags(tags)
+                .register(registry);
     }
 
     private static void bind(MeterRegistry registry, Kind kind, Owner owner, List<ServiceWarning> all) {

@@ -66,7 +66,8 @@ class TextClientTest {
             Client authority = group.client("authority");
             int arbiters = new CourtReader(authority).members().size();
             IntStream.range(0, 260 - arbiters)
-                    .mapToObj(i -> authority.submit(new Enroll(Identities.wellKnown("judge " + i).id())))
+                    .mapToObj(i -> authority.submit(
+                            new Enroll(Identities.wellKnown("judge " + i).id())))
                     .toList()
                     .forEach(answer -> answer.join().orThrow());
 

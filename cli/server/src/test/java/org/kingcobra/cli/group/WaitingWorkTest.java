@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.ObjectArrays;
+import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +40,10 @@ import org.kingcobra.court.Disputes;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
 
 /** Real backlogs, failures and waiting cases, as {@code status} and the console show them. */
 class WaitingWorkTest {
@@ -195,5 +200,26 @@ class WaitingWorkTest {
 
         cases.forEach(number -> town.client("seller").call(new Concede(number)));
         assertLinesMatch(List.of("1 of 1 arbiter is silent.*"), status());
+    }
+
+    @Test
+    void aQueueIsShownWhileItHasItemsAndGetsAWarningOnceOneIsOld() {
+        alice.call(new CreateQueue("jobs"));
+        assertEquals(List.of(), status());
+        alice.call(new Enqueue("jobs", ByteString.EMPTY));
+        alice.call(new Enqueue("jobs", ByteString.EMPTY));
+        group.advance(MINUTE.multipliedBy(14));
+        assertEquals(List.of("The queue jobs has 2 items for up to 14 min and 0 dead letters."), status());
+        String page = ConsolePage.html(ConsoleSnapshot.read(alice, Map.of(), now()), List.of());
+        assertTrue(page.contains("<td data-label='Ready'>2</td>")
+                && page.contains("<td data-label='Oldest item'>14 min</td>"));
+
+        group.advance(MINUTE);
+        assertShown("queue_backlog", "jobs", "2 items for up to 15 min and 0 dead letters");
+        assertEquals(1, status().size());
+
+        alice.call(new ClaimItems("jobs", 2, MINUTE));
+        alice.call(new AcknowledgeItems("jobs", List.of(1L, 2L)));
+        assertEquals(List.of(), status());
     }
 }

@@ -438,7 +438,8 @@ class AlertRulesTest {
     @ParameterizedTest
     @CsvSource({
         "1, KeySuspended@x MemberAlarmed@x SensorEquivocated@x SensorAlarmed@x SensorSilent@x SensorDrifts@x DetectionOff@x"
-                + " StaleChannel@x TypeWithoutSellers@x SilentArbiters@x WorkKeepsFailing@x WorkOverdue@x CaseWaits@x",
+                + " StaleChannel@x TypeWithoutSellers@x SilentArbiters@x WorkKeepsFailing@x WorkOverdue@x CaseWaits@x"
+                + " QueueBacklog@x",
         "4, ''"
     })
     void eachKindOfWarningHasAnAlertThatOneReplicaOfFourCannotRaise(int scraped, String alerts) throws Exception {

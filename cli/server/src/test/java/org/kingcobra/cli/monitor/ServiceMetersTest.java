@@ -3,6 +3,7 @@ package org.kingcobra.cli.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +28,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.console.QueueHealth;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.console.WaitingWork;
@@ -39,6 +41,11 @@ import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.QueueBacklog;
 
 /** Real detections of a harness, as a replica's metrics report them. */
 class ServiceMetersTest {
@@ -65,7 +72,7 @@ class ServiceMetersTest {
                 Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), WaitingWork.NONE, warnings);
     }
 
-    /** Each of the services has two overdue timers, of which one fails, and a waiting case. */
+    /** Each of the services has two overdue timers, of which one fails, and a waiting case. A queue has an item. */
     static ServiceHealth withWaitingWork(String... services) {
         List<LateWork> late = new ArrayList<>();
         List<WaitingCases> cases = new ArrayList<>();
@@ -74,7 +81,13 @@ class ServiceMetersTest {
             late.add(new LateWork(service, "Remind", MINUTE, 3));
             cases.add(new WaitingCases(service, 1, 1, Instant.EPOCH));
         }
-        WaitingWork waiting = new WaitingWork(late, cases);
+        WaitingWork waiting = new WaitingWork(
+                late,
+                cases,
+                List.of(new QueueHealth(
+                        new QueueBacklog("jobs", ClientId.AUTHORITY, /* isOfStaff= */ true, 1, 0, 0, Optional.empty()),
+                        ServiceWarning.Owner.NAMED,
+                        Optional.empty())));
         return new ServiceHealth(
                 Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), waiting, List.of());
     }
@@ -106,6 +119,28 @@ class ServiceMetersTest {
     void aServiceReportsTheAgeOfItsOldestOverdueWork() {
         String text = scrape(() -> withWaitingWork("shop"));
         assertTrue(text.contains("kingcobra_overdue_work_seconds{replica=\"0\",service=\"shop\"} 120.0"), text);
+    }
+
+    @Test
+    void aQueueReportsItsDepthItsAgeAndItsDeadLettersUnlessItsOwnerIsUnknown() {
+        Client alice = town.client("alice");
+        alice.call(new CreateQueue("jobs"));
+        alice.call(new ConfigureQueue("jobs", Optional.empty(), Optional.of(1)));
+        IntStream.range(0, 3).forEach(i -> alice.call(new Enqueue("jobs", ByteString.EMPTY)));
+        alice.call(new ClaimItems("jobs", 1, MINUTE));
+        town.client("mallory").call(new CreateQueue("spam"));
+        harness.advance(MINUTE.multipliedBy(2));
+
+        assertEquals(
+                List.of(
+                        "kingcobra_queue_dead_letters{queue=\"jobs\",replica=\"0\"} 1.0",
+                        "kingcobra_queue_items{queue=\"jobs\",replica=\"0\"} 2.0",
+                        "kingcobra_queue_oldest_seconds{queue=\"jobs\",replica=\"0\"} 120.0"),
+                scrape(() -> ServiceHealth.read(harness.client("reader")::call, names, now()))
+                        .lines()
+                        .filter(line -> line.startsWith("kingcobra_queue"))
+                        .toList());
+        assertEquals(List.of("none,queue_backlog,,named,jobs 1.0"), subjects());
     }
 
     @Test

@@ -184,6 +184,7 @@ final class Reexecution implements Check, Order {
             long release = services.core().beginBatch(event.sequence());
             releases.putIfAbsent(release, event.sequence());
             services.model().runsOn(release, tag -> services.core().version(tag) > 0);
+            services.model().serves(services.core());
             services.clock().beginBatch(event.sequence());
             services.model().opened(event.execution().breakers());
             replayAll();

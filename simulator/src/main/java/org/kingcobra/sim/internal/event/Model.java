@@ -10,8 +10,10 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.OperationId;
@@ -45,6 +47,9 @@ public interface Model {
      */
     default void runsOn(long release, IntPredicate isActive) {}
 
+    /** Receives a view of the group's clients before each batch. The view follows the order. */
+    default void serves(Clients clients) {}
+
     /** Receives the circuit breakers of each batch, before its first operation. */
     default void opened(List<Breaker> breakers) {}
 
@@ -71,6 +76,22 @@ public interface Model {
             Invariants.stopUnlessCommon(bugInTheService);
             thrown.accept(command.operation(), bugInTheService);
             return ServiceFailure.reply(bugInTheService, false);
+        }
+    }
+
+    /** The group's client policy and permits, according to the model of the core. */
+    interface Clients {
+        /** A group that serves every key, and has permitted none. */
+        Clients OPEN = new Clients() {};
+
+        /** Whether the group refuses keys without a permit. */
+        default boolean needPermits() {
+            return false;
+        }
+
+        /** The valid permit of a key's client. */
+        default Optional<Permit> permitOf(ClientId key) {
+            return Optional.empty();
         }
     }
 

@@ -32,6 +32,7 @@ public final class FaultFreeRuns {
                 || scenario.deployment().hasEmptyFolders()
                 || workload.isUpgraded()
                 || workload.switchesRelease()
+                || workload.hasCustomers()
                 || workload.hasRunawayHandlers()) {
             return FaultFreePeriod.NONE;
         }

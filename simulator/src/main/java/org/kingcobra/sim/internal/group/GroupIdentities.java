@@ -89,6 +89,7 @@ final class GroupIdentities {
         boolean needsAuthority = shape.deployment().reconfigures()
                 || shape.workload().isUpgraded()
                 || shape.workload().switchesRelease()
+                || shape.workload().hasCustomers()
                 || shape.workload().hasRunawayHandlers();
         authority = own.map(held -> clients.stream()
                         .filter(client -> held.includes(client.id()))

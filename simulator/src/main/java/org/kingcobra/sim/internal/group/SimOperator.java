@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.admin.ClientRequests.AssignRole;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.admin.Permit;
@@ -76,7 +77,6 @@ final class SimOperator extends OperatorScript {
         for (int i = random.below(3); i > 0; i--) {
             script.add(random.below(script.size() + 1), () -> replace(random.pick(newest().voters())));
         }
-        holders.put(group.identities().authority().id(), group.identities().authority());
         RandomStream verbs = group.random("operator's verbs");
         if (verbs.below(2) == 0) {
             script.add(verbs.below(script.size() + 1), this::handOver);
@@ -84,12 +84,23 @@ final class SimOperator extends OperatorScript {
         for (int i = verbs.below(3); i > 0; i--) {
             script.add(verbs.below(script.size() + 1), () -> once(List.of(sideCommand(verbs))));
         }
-        if (verbs.below(2) == 0) {
+        if (verbs.below(2) == 0 || group.workload().hasCustomers()) {
             script.add(0, this::restrictClients);
         }
+        script.add(() -> group.reach(Mark.GREW_AND_SHRANK));
+        begin(script, random.exponential(1 + healAtMicros / 8));
+    }
+
+    /** Starts a script that only restricts the clients. */
+    void startPermitting() {
+        begin(List.of(this::restrictClients), 0);
+    }
+
+    private void begin(List<Runnable> script, long delayMicros) {
+        holders.put(group.identities().authority().id(), group.identities().authority());
         changes.addAll(script);
         isPolling = true;
-        group.after(random.exponential(1 + healAtMicros / 8), this::poll);
+        group.after(delayMicros, this::poll);
     }
 
     @Override
@@ -123,8 +134,6 @@ final class SimOperator extends OperatorScript {
         isPolling = !steps.isEmpty() || !changes.isEmpty();
         if (isPolling) {
             group.after(group.settings().leaderTimeoutMicros() / POLLS_PER_TIMEOUT, this::poll);
-        } else {
-            group.reach(Mark.GREW_AND_SHRANK);
         }
     }
 
@@ -172,6 +181,10 @@ final class SimOperator extends OperatorScript {
         for (int number = 0; number < group.clients().size(); number++) {
             commands.add(AuthorityCommands.request(NamedRequest.payloadOf(PermitClient.signedBy(
                     group.identities().client(number), group.identities().groupId(), "", Permit.KeyRecovery.NONE))));
+            if (group.workload().hasCustomers() && number % 2 == 1) {
+                commands.add(AuthorityCommands.request(NamedRequest.payloadOf(
+                        new AssignRole(group.identities().client(number).id(), Permit.Role.CUSTOMER))));
+            }
         }
         commands.add(AuthorityCommands.serve(ClientPolicy.LISTED));
         once(commands);

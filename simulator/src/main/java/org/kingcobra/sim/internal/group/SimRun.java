@@ -108,6 +108,8 @@ public final class SimRun {
         if (scenario.deployment().spareReplicas() > 0) {
             group.observe(operator);
             operator.start(scenario.healAtMicros());
+        } else if (group.workload().hasCustomers()) {
+            operator.startPermitting();
         }
         List<OperatorScript> scripts = new ArrayList<>(List.of(operator));
         Optional<SimUpgrade> upgrade = group.isUpgraded() ? Optional.of(new SimUpgrade(group)) : Optional.empty();

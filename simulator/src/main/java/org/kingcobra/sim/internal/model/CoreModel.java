@@ -20,6 +20,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.admin.ClientRequests.DropPermits;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -40,12 +41,13 @@ import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.internal.event.Model;
 
 /**
  * Predicts the reply to each core command, and the group's own state after each batch. Each command first passes all
  * its guards, and only then changes the state, so the model needs no journal.
  */
-public final class CoreModel {
+public final class CoreModel implements Model.Clients {
     /** The invariant that a difference from this model violates. */
     public static final InvariantId INVARIANT = CORE_RULES;
 
@@ -138,6 +140,16 @@ public final class CoreModel {
     /** Whether the client policy admits this key now. */
     public boolean serves(ClientId key) {
         return authority.serves(key);
+    }
+
+    @Override
+    public boolean needPermits() {
+        return authority.isRestricted();
+    }
+
+    @Override
+    public Optional<Permit> permitOf(ClientId key) {
+        return members.permits.find(key).filter(permit -> permit.state() == Permit.State.PERMITTED);
     }
 
     /** Whether the key's party is suspended now. */

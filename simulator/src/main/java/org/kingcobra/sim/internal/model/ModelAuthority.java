@@ -160,4 +160,8 @@ final class ModelAuthority {
         require(suspends != suspended.contains(party), CoreRefusal.SUSPENSION_UNCHANGED);
         return suspends ? () -> suspended.add(party) : () -> suspended.remove(party);
     }
+
+    boolean isRestricted() {
+        return policy.getRestricted();
+    }
 }

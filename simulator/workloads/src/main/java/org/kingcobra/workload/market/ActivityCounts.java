@@ -16,6 +16,19 @@ final class ActivityCounts {
         CRASHES,
         /** Pages of a topic that have skipped a message of another type. */
         FILTERED_PAGES,
+        /** Fetches that have asked for a message after its retention. */
+        EXPIRED_MESSAGES,
+        /** Claims of several items. */
+        CLAIMED_BATCHES,
+        ACKNOWLEDGMENTS,
+        /** Dead letters that were requeued or discarded. */
+        DEAD_LETTERS,
+        /** Items that the shipped worker has passed to its handler. */
+        HANDLED_ITEMS,
+        /** Requests that were refused for a missing right. */
+        DENIALS,
+        /** Requests that only a grant has allowed. */
+        GRANTED_USES,
         /** Retries after a crash whose first attempt had already run. */
         RETRIES,
         /** Each proof of fraud that a victim has submitted. */

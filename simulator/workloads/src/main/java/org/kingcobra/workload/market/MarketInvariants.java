@@ -55,7 +55,7 @@ import org.kingcobra.workload.market.MarketModel.Settled;
 import org.kingcobra.workload.market.Participant.Thrown;
 
 /**
- * The invariants of the workloads {@code market} and {@code court}, checked after every batch.
+ * The invariants of the workloads {@code market}, {@code court} and {@code queues}, checked after every batch.
  *
  * <ul>
  *   <li>{@code deadlines-are-met}: every deadline holds, money goes where it was promised, and sentences are honored.
@@ -63,7 +63,8 @@ import org.kingcobra.workload.market.Participant.Thrown;
  *       observation counts once.
  *   <li>{@code faults-are-reported}: a cheat is convicted as soon as a victim has shown what the cheat signed.
  *   <li>{@code service-never-throws}: the shipped client classes throw nothing at an honest client.
- *   <li>{@code correct-replies}: an outsider reads no trade and no case, neither by a query nor as an event. The pages and events of the topic follow one sequence.
+ *   <li>{@code correct-replies}: an outsider reads no trade and no case, neither by a query nor as an event.
+ *       No item or message is lost, doubled, reordered, or seen without a right.
  * </ul>
  */
 final class MarketInvariants implements Check {
@@ -74,7 +75,12 @@ final class MarketInvariants implements Check {
      *
      * @param cheats the clients that are dishonest from the start
      */
-    record Known(MarketModel model, List<Thrown> failures, Set<ClientId> cheats, ActivityCounts tally) {}
+    record Known(
+            MarketModel model,
+            List<Thrown> failures,
+            List<ClientId> clients,
+            Set<ClientId> cheats,
+            ActivityCounts tally) {}
 
     private final Known known;
     private final Order order;
@@ -124,6 +130,7 @@ final class MarketInvariants implements Check {
             slips(event);
             rounds(event);
             convictions(event);
+            known.model().compareMessages(known.clients(), event.executor());
             known.model().court.compare(event.executor());
         } else {
             known.model().takeSettled(); // the deal ended long ago, so others may hold the coins by now
@@ -131,7 +138,7 @@ final class MarketInvariants implements Check {
             known.model().takeUnpaid();
         }
         known.model().takeWrong().forEach(what -> findings.add(DEADLINES_ARE_MET, event, what));
-        known.model().topic.takeWrong().forEach(what -> findings.add(CORRECT_REPLIES, event, what));
+        known.model().takeWrongMessages().forEach(what -> findings.add(CORRECT_REPLIES, event, what));
         known.model().court.takeWrong().forEach(wrong -> findings.add(wrong.invariant(), event, wrong.what()));
         known.failures().stream()
                 .filter(thrown -> !dishonest.contains(thrown.at()))

@@ -12,10 +12,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.Court;
@@ -73,6 +75,7 @@ final class MarketModel implements Model {
 
     final TopicModel topic;
     private final QueueModel queue;
+    private final List<String> wrongMessages = new ArrayList<>();
     private final ActivityCounts tally;
 
     /**
@@ -86,8 +89,8 @@ final class MarketModel implements Model {
     MarketModel(ActivityCounts tally, RunningTime running, Duration paymentRetention) {
         this.running = running;
         this.cheats = new FraudModel(paymentRetention);
-        this.queue = new QueueModel(wrong, running);
-        this.topic = new TopicModel(tally);
+        this.queue = new QueueModel(wrongMessages, running, tally);
+        this.topic = new TopicModel(wrongMessages, tally);
         this.tally = tally;
         this.court = new CourtModel(tally, running);
     }
@@ -137,6 +140,26 @@ final class MarketModel implements Model {
                 .forEach(entry -> settle(entry.getKey(), entry.getValue().payer(), "at the deadline"));
         running.onTime(nowMicros);
         queue.onTime(nowMicros);
+        topic.onTime(nowMicros);
+    }
+
+    @Override
+    public void serves(Clients clients) {
+        queue.access.serves(clients);
+        topic.access.serves(clients);
+    }
+
+    /** Compares the queue and the topic with the state after the model's last batch. */
+    void compareMessages(List<ClientId> readers, BatchExecutor executor) {
+        queue.compare(readers, executor);
+        topic.compare(readers, executor);
+    }
+
+    /** The wrong answers and events of the queue and the topic since the last call. */
+    List<String> takeWrongMessages() {
+        List<String> taken = List.copyOf(wrongMessages);
+        wrongMessages.clear();
+        return taken;
     }
 
     @Override
@@ -238,7 +261,7 @@ final class MarketModel implements Model {
 
     private void market(ByteString payload, ClientId signer, Reply reply) {
         queue.answered(payload, signer, reply);
-        topic.answered(payload, reply);
+        topic.answered(payload, signer, reply);
         if (reply.isDone()) {
             court.done(payload, signer, reply, nowMicros);
             NamedRequest.decode(payload, PurchaseOrder.class)

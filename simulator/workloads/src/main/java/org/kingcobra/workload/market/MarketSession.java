@@ -116,7 +116,8 @@ final class MarketSession implements Session {
 
     @Override
     public List<Check> invariants(Violations findings, Order order) {
-        MarketInvariants.Known known = new MarketInvariants.Known(model, failures, Participant.cheats(setting), tally);
+        MarketInvariants.Known known =
+                new MarketInvariants.Known(model, failures, setting.clients(), Participant.cheats(setting), tally);
         return List.of(new MarketInvariants(known, order, findings));
     }
 }

@@ -17,14 +17,15 @@ import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketEvents.TypedMessage;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.MessagingCommands.StorePosition;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
 /** One queue that is often full, and one topic with messages of several types. */
 final class QueueActivity extends Activity {
     static final String QUEUE = "work";
-    static final int CAPACITY = 3;
-    private static final String TOPIC = "news";
+    private static final int CAPACITY = 3;
+    static final String TOPIC = "news";
     private static final int PAGE_MESSAGES = 3;
     private static final List<String> TYPES = List.of("", "rain", "rain", "alarm");
     private static final List<Set<String>> FILTERS =
@@ -62,16 +63,18 @@ final class QueueActivity extends Activity {
         }
     }
 
+    /** Stores how far this client has read. */
+    void storePosition() {
+        send(new StorePosition(TOPIC, nextMessage));
+    }
+
     private void fetch() {
         role.expect(client.submit(new FetchMessages(TOPIC, nextMessage, PAGE_MESSAGES, filter))
                 .thenAccept(answer -> {
                     if (answer.is(MarketStatus.MESSAGE_NO_LONGER_RETAINED)) {
                         nextMessage = Long.parseLong(answer.explanation());
                     }
-                    answer.value()
-                            .ifPresent(page -> nextMessage = page.messages().size() < PAGE_MESSAGES
-                                    ? page.nextNumber()
-                                    : page.messages().get(PAGE_MESSAGES - 1).number() + 1);
+                    answer.value().ifPresent(page -> nextMessage = page.nextNumber());
                 }));
     }
 
@@ -84,7 +87,7 @@ final class QueueActivity extends Activity {
         }
     }
 
-    private long lease() {
+    long lease() {
         return Math.min(MarketLimits.LEASE_MICROS_MAX, role.calendar().readingMicros() * (1 + random.below(3)));
     }
 }

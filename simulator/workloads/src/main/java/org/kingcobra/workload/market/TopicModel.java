@@ -1,19 +1,33 @@
 package org.kingcobra.workload.market;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.market.MarketCommands.CreateTopic;
+import org.kingcobra.market.MarketCommands.DeleteTopic;
 import org.kingcobra.market.MarketCommands.FetchMessages;
 import org.kingcobra.market.MarketCommands.MessagePage;
 import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketEvents.TopicMessage;
 import org.kingcobra.market.MarketEvents.TypedMessage;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.MessagingCommands.LookUpPosition;
+import org.kingcobra.market.MessagingCommands.Right;
+import org.kingcobra.market.MessagingCommands.SetRetention;
+import org.kingcobra.market.MessagingCommands.StorePosition;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
@@ -25,30 +39,75 @@ final class TopicModel {
         static Message of(TopicMessage message) {
             return new Message(message.number(), message.type(), message.body());
         }
-
-        long bytes() {
-            return (long) MarketLimits.MESSAGE_OVERHEAD_BYTES + type.length() + body.size();
-        }
     }
 
     private record Event(String topic, Message message) {}
 
-    private final ArrayDeque<Message> retained = new ArrayDeque<>();
+    /** A message is retained at least until the retention has passed since this agreed time. */
+    private record Stored(Message message, long publishedMicros) {}
+
+    final AccessModel access;
+    /** The messages that may still be retained. */
+    private final TreeMap<Long, Stored> retained = new TreeMap<>();
+
+    private final Map<ClientId, Long> positions = new TreeMap<>();
     private final ArrayDeque<Event> unheard = new ArrayDeque<>();
-    private final List<String> wrong = new ArrayList<>();
+    private final List<String> wrong;
     private final ActivityCounts tally;
     private long nextNumber = 1;
+    /** The messages from this number on must still be retained. */
+    private long firstCertain = 1;
 
-    TopicModel(ActivityCounts tally) {
+    private Duration retention = MarketLimits.DEFAULT_RETENTION;
+    private long nowMicros;
+
+    /** @param wrong receives the wrong answers and events */
+    TopicModel(List<String> wrong, ActivityCounts tally) {
+        this.wrong = wrong;
         this.tally = tally;
+        access = new AccessModel(QueueActivity.TOPIC, Set.of(Right.PUBLISH, Right.SUBSCRIBE), wrong, tally);
     }
 
-    void answered(ByteString payload, Reply reply) {
-        NamedRequest.decode(payload, PublishMessage.class)
-                .ifPresent(command ->
-                        NamedRequest.answer(command, reply).value().ifPresent(number -> published(command, number)));
-        NamedRequest.decode(payload, FetchMessages.class)
-                .ifPresent(command -> fetched(command, NamedRequest.answer(command, reply)));
+    void onTime(long agreedMicros) {
+        nowMicros = agreedMicros;
+        long oldestMicros = nowMicros - TimeUnit.MICROSECONDS.convert(retention);
+        firstCertain = retained.tailMap(firstCertain).values().stream()
+                .filter(stored -> stored.publishedMicros() > oldestMicros)
+                .map(stored -> stored.message().number())
+                .findFirst()
+                .orElse(nextNumber);
+    }
+
+    void answered(ByteString payload, ClientId signer, Reply reply) {
+        NamedRequest.decode(payload, PublishMessage.class).ifPresent(command -> {
+            access.used(Right.PUBLISH, signer, reply);
+            NamedRequest.answer(command, reply).value().ifPresent(number -> published(command, number));
+        });
+        NamedRequest.decode(payload, FetchMessages.class).ifPresent(command -> {
+            access.used(Right.SUBSCRIBE, signer, reply);
+            fetched(command, NamedRequest.answer(command, reply));
+        });
+        NamedRequest.decode(payload, Subscribe.class).ifPresent(command -> access.used(Right.SUBSCRIBE, signer, reply));
+        if (reply.isDone()) {
+            done(payload, signer);
+        }
+    }
+
+    private void done(ByteString payload, ClientId signer) {
+        access.done(payload, signer);
+        NamedRequest.decode(payload, CreateTopic.class).ifPresent(command -> {
+            access.created(signer);
+            retention = MarketLimits.DEFAULT_RETENTION;
+        });
+        NamedRequest.decode(payload, DeleteTopic.class).ifPresent(command -> {
+            access.deleted();
+            retained.clear();
+            firstCertain = nextNumber;
+        });
+        NamedRequest.decode(payload, SetRetention.class).ifPresent(command -> retention = command.retention());
+        NamedRequest.decode(payload, Subscribe.class).ifPresent(command -> positions.put(signer, nextNumber));
+        NamedRequest.decode(payload, StorePosition.class)
+                .ifPresent(command -> positions.put(signer, Math.min(command.nextNumber(), nextNumber)));
     }
 
     private void published(PublishMessage command, long number) {
@@ -56,11 +115,7 @@ final class TopicModel {
             wrong.add("a message has got the number " + number + " instead of " + nextNumber);
         }
         Message message = new Message(nextNumber++, command.type(), command.body());
-        retained.add(message);
-        while (retained.size() > MarketLimits.RETAINED_MESSAGES
-                || retained.stream().mapToLong(Message::bytes).sum() > MarketLimits.RETAINED_BYTES) {
-            retained.remove();
-        }
+        retained.put(message.number(), new Stored(message, nowMicros));
         unheard.add(new Event(NamedRequest.topic(TopicMessage.class, command.topic()), message));
         if (!command.type().isEmpty()) {
             unheard.add(
@@ -69,27 +124,49 @@ final class TopicModel {
     }
 
     private void fetched(FetchMessages command, Answer<MessagePage> reply) {
-        boolean isRetained = command.fromNumber() >= nextNumber - retained.size();
-        if (isRetained ? reply.is(MarketStatus.MESSAGE_NO_LONGER_RETAINED) : reply.isDone()) {
-            wrong.add(command + " gets " + reply + ", and " + retained.size() + " messages before " + nextNumber
-                    + " are retained");
+        if (reply.is(MarketStatus.MESSAGE_NO_LONGER_RETAINED)) {
+            long oldest = Long.parseLong(reply.explanation());
+            if (oldest <= command.fromNumber() || oldest > firstCertain) {
+                wrong.add(command + " gets " + reply + ", and the messages from " + firstCertain
+                        + " on must be retained");
+            }
+            retained.headMap(oldest).clear();
+            tally.count(Kind.EXPIRED_MESSAGES);
         } else if (reply.isDone()) {
-            List<Message> expected = retained.stream()
-                    .filter(message -> message.number() >= command.fromNumber())
+            List<Message> expected = retained.tailMap(command.fromNumber()).values().stream()
+                    .map(Stored::message)
                     .filter(message ->
                             command.types().isEmpty() || command.types().contains(message.type()))
                     .limit(command.most())
                     .toList();
+            long next = expected.size() < command.most()
+                    ? nextNumber
+                    : Iterables.getLast(expected).number() + 1;
             MessagePage page = reply.orThrow();
-            if (page.nextNumber() != nextNumber
+            if (command.fromNumber() < nextNumber - retained.size()
+                    || page.nextNumber() != next
                     || !page.messages().stream().map(Message::of).toList().equals(expected)) {
-                wrong.add(command + " gets " + page + " instead of " + expected + " before " + nextNumber);
+                wrong.add(command + " gets " + page + " instead of " + expected + " before " + next);
             }
-            if (!expected.isEmpty()
-                    && expected.get(expected.size() - 1).number() >= command.fromNumber() + expected.size()) {
+            if (!expected.isEmpty() && Iterables.getLast(expected).number() >= command.fromNumber() + expected.size()) {
                 tally.count(Kind.FILTERED_PAGES);
             }
         }
+    }
+
+    /** Checks who can read the events, and where each subscriber would go on. */
+    void compare(List<ClientId> readers, BatchExecutor executor) {
+        String name = QueueActivity.TOPIC;
+        access.compare(Right.SUBSCRIBE, NamedRequest.topic(TopicMessage.class, name), readers, executor);
+        access.compare(
+                Right.SUBSCRIBE,
+                NamedRequest.topic(TypedMessage.class, TypedMessage.subject(name, "alarm")),
+                readers,
+                executor);
+        positions.forEach((reader, expected) -> MoneyTrailModel.read(new LookUpPosition(name), reader, executor)
+                .filter(position -> !position.equals(expected))
+                .ifPresent(position ->
+                        wrong.add(reader + " would go on at message " + position + " instead of " + expected)));
     }
 
     /** The market has published an event with a message. */
@@ -99,12 +176,5 @@ final class TopicModel {
         if (!heard.equals(expected)) {
             wrong.add("the market has published " + heard + " instead of " + expected);
         }
-    }
-
-    /** The wrong answers and events since the last call. */
-    List<String> takeWrong() {
-        List<String> taken = List.copyOf(wrong);
-        wrong.clear();
-        return taken;
     }
 }

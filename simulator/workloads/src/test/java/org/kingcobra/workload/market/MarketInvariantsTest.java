@@ -87,7 +87,9 @@ class MarketInvariantsTest {
             }
         };
         return new MarketInvariants(
-                new MarketInvariants.Known(model, new ArrayList<>(), cheats, new ActivityCounts()), order, findings);
+                new MarketInvariants.Known(model, new ArrayList<>(), List.of(), cheats, new ActivityCounts()),
+                order,
+                findings);
     }
 
     private static RequestedOperation spend(int serial, int hop, Identity receiver) {

@@ -194,7 +194,8 @@ public final class PartyKeys implements Accounts {
     public boolean isStaffOf(ClientId reader, ClientId client) {
         boolean isStaff = viewsParty(reader)
                 || permits.find(reader)
-                        .filter(permit -> permit.state() == Permit.State.PERMITTED && permit.role() == Permit.Role.CLIENT)
+                        .filter(permit ->
+                                permit.state() == Permit.State.PERMITTED && permit.role() == Permit.Role.CLIENT)
                         .isPresent();
         return isStaff && (partyCount() == 0 || partyOf(reader).equals(ownerOf(client)));
     }

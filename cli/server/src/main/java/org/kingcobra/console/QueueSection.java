@@ -1,0 +1,38 @@
+package org.kingcobra.console;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MessagingCommands.QueueBacklog;
+
+/** The work queues that the reader may see, with those first that most need attention. */
+record QueueSection(List<QueueHealth> queues, KeyNames names) {
+    private static final int SHOWN = 10;
+    private static final List<String> COLUMNS =
+            List.of("Queue", "Owner", "Ready", "Claimed", "Oldest item", "Dead letters");
+
+    Optional<Section> section() {
+        String lead = "An item stays in its queue until a worker acknowledges it."
+                + (queues.size() < MarketLimits.LISTED_QUEUES ? "" : " Further queues may exist.");
+        return queues.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Section("queues", "Queues", lead, Html.folded("queues-more", queues, SHOWN, this::table)));
+    }
+
+    private Html table(List<QueueHealth> some) {
+        return Html.table(COLUMNS, some.stream().map(this::cells).toList());
+    }
+
+    private List<Object> cells(QueueHealth queue) {
+        QueueBacklog backlog = queue.backlog();
+        return List.of(
+                backlog.queue(),
+                names.of(backlog.owner()),
+                Html.number(backlog.ready()),
+                Html.number(backlog.claimed()),
+                queue.age().map(Html::span).orElse(backlog.depth() == 0 ? "none" : "unknown"),
+                Html.number(backlog.deadLetters()));
+    }
+}
