@@ -1,10 +1,13 @@
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.*;
 import org.kingcobra.mac.*;
 import org.kingcobra.market.*;
 import org.kingcobra.market.MarketCommands.*;
+import org.kingcobra.market.MessagingCommands.*;
+import org.kingcobra.market.typed.*;
 
 /** A queue leases each item to one worker, and a topic gives each message to all subscribers. Needs arbiter-voting. */
 public class QueueAndTopic {
@@ -17,20 +20,29 @@ public class QueueAndTopic {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
 
-            alice.call(new CreateQueue("jobs", 100));
+            alice.call(new CreateQueue("jobs"));
             alice.call(new Enqueue("jobs", ByteString.copyFromUtf8("resize 17")));
 
-            var item = bob.call(new ClaimItem("jobs", TimeUnit.MINUTES.toMicros(1)))
-                    .item();
-            System.out.println(item.body().toStringUtf8()); // prints: resize 17
-            bob.call(new Acknowledge("jobs", item.number()));
+            var handled = new CompletableFuture<String>();
+            try (Worker worker = Worker.start(
+                    bob, "jobs", 8, item -> handled.complete(item.body().toStringUtf8()))) {
+                System.out.println(handled.join()); // prints: resize 17
+            }
+
+            for (QueueItem letter : alice.call(new ListDeadLetters("jobs", 0))) {
+                alice.call(new RequeueDeadLetters("jobs", List.of(letter.number())));
+            }
+            alice.call(new GrantRight("jobs", Right.ENQUEUE, new Grantee.OneClient(bob.id())));
 
             alice.call(new CreateTopic("news"));
             long next = bob.call(new Subscribe("news"));
-
             alice.call(new PublishMessage("news", ByteString.copyFromUtf8("open on Sunday")));
-            var page = bob.call(new FetchMessages("news", next, 10));
-            System.out.println(page.messages().get(0).body().toStringUtf8()); // prints: open on Sunday
+
+            var heard = new CompletableFuture<String>();
+            try (Subscriber news = Subscriber.start(
+                    bob, "news", message -> heard.complete(message.body().toStringUtf8()))) {
+                System.out.println(heard.join()); // prints: open on Sunday
+            }
 
             alice.call(new PublishMessage("news", ByteString.copyFromUtf8("storm at noon"), "warning"));
             var warnings = bob.call(new FetchMessages("news", next, 10, Set.of("warning")));
