@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: e146b49b6cddc4d1ea7870795e356afd6fedbe5ff150b27a066b231b4f7f2fca
+group: 07192699761cfe36458655c760c55a325544af96f63836215800905daeeb7a2f
 replicas:
-  0: localhost:16001
+  0: localhost:13001
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 02ec42ac76f924faefd6ca0a401584927a43aae3ce2306d36880d104de203e9d
-  authority: d94c372d86f3017567e21c40012d6711e9d315007cadc1ce5591b5ef1a277133
+  nonce: 7c5c154ebdd96a74d59fce433cbca1ee7a43aae3ce2306d36880d104de203e9d
+  authority: ad3ff32d20fdba98d087eac4109b5c87963c33031b204678cef44b876e605335
   keys:
-    0: 39e0ec7f5af6378f1a27b15c4ffdc5fbd42fc6aee82bf4e22303fd56cd3c98f4
+    0: c0409c6f7b4e9c9ca9fbd9e113bd544216ccc151b1584beaf49b37040939d0bc
   parties: acme
   operators: acme
 rules:
