@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -24,8 +25,12 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.market.MarketCommands.CreateQueue;
 import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.FetchMessages;
 import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MarketCommands.Subscribe;
+import org.kingcobra.market.MarketEvents.TopicMessage;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.SetRetention;
 import org.kingcobra.market.typed.Subscriber;
 import org.kingcobra.market.typed.Worker;
 
@@ -94,6 +99,45 @@ class WorkerIT {
             Subscriber second = Subscriber.start(reader, "news", handler);
             try (second) {
                 assertEquals(3, heard.take());
+            }
+        }
+    }
+
+    @Test
+    void aSubscriberSkipsLostMessagesOnlyIfItsHandlerAcceptsThat() throws InterruptedException {
+        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        AtomicBoolean accepts = new AtomicBoolean();
+        Subscriber.Handler handler = new Subscriber.Handler() {
+            @Override
+            public void handle(TopicMessage message) {
+                heard.add("message " + message.number());
+            }
+
+            @Override
+            public void onLost(String topic, long fromNumber, long nextNumber) {
+                heard.add("lost " + fromNumber);
+                if (!accepts.getAndSet(true)) {
+                    Subscriber.Handler.super.onLost(topic, fromNumber, nextNumber);
+                }
+            }
+        };
+        try (ReplicaGroup group = group()) {
+            Client client = group.client(Identities.generate());
+            PublishMessage message = new PublishMessage("news", MarketBench.bytes("x"));
+            client.call(new CreateTopic("news"));
+            client.call(new Subscribe("news"));
+            client.call(new SetRetention("news", Duration.ofSeconds(1)));
+            client.call(message);
+            while (client.submit(new FetchMessages("news", 1, 1)).join().isDone()) {
+                group.syncClocks();
+            }
+            client.call(new SetRetention("news", Duration.ofDays(1)));
+            client.call(message);
+
+            Subscriber subscriber = Subscriber.start(client, "news", handler);
+            try (subscriber) {
+                assertEquals(
+                        List.of("lost 1", "lost 1", "message 2"), List.of(heard.take(), heard.take(), heard.take()));
             }
         }
     }

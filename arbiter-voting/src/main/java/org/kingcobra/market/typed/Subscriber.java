@@ -46,9 +46,13 @@ public final class Subscriber implements AutoCloseable {
          */
         void handle(TopicMessage message) throws Exception;
 
-        /** Learns that the messages from the first number to before the second have expired or were deleted unread. It logs that by default. */
+        /**
+         * Learns that the messages from the first number to before the second have expired or were deleted unread. The subscriber skips
+         * them only if this returns. By default it throws, so the subscriber logs the loss and stays before it.
+         */
         default void onLost(String topic, long fromNumber, long nextNumber) {
-            LOG.error("The topic {} no longer has the unread messages {} to {}", topic, fromNumber, nextNumber - 1);
+            throw new IllegalStateException("the topic " + topic + " no longer has the unread messages " + fromNumber
+                    + " to " + (nextNumber - 1) + ": override Handler.onLost to continue without them");
         }
     }
 
