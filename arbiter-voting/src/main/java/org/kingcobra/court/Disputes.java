@@ -11,6 +11,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries;
@@ -116,7 +117,10 @@ public final class Disputes<K> {
          * @throws RefusedException with {@link LedgerStatus#ESCROW_UNKNOWN} if the escrow has never existed
          */
         public void pay(Invocation call, EscrowId escrow) {
-            call.advanced().service(LedgerService.class).escrow(escrow).ifPresent(held -> releaseShares(call, held));
+            call.advanced()
+                    .service(LedgerService.class)
+                    .escrow(escrow, Asset.ANY)
+                    .ifPresent(held -> releaseShares(call, held));
             call.call(new Money.Refund(escrow));
         }
 

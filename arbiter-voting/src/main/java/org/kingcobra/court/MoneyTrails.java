@@ -12,6 +12,7 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.MoneyTrail.Disputed;
 import org.kingcobra.court.MoneyTrail.End;
 import org.kingcobra.court.MoneyTrail.State;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
@@ -46,7 +47,7 @@ final class MoneyTrails {
         static Optional<LockedCoin> of(EscrowId escrow, Invocation call) {
             return call.advanced()
                     .service(LedgerService.class)
-                    .coinOf(escrow)
+                    .coinOf(escrow, Asset.ANY)
                     .map(newest -> new LockedCoin(escrow, Step.of(newest)));
         }
     }
@@ -80,7 +81,7 @@ final class MoneyTrails {
     }
 
     private static Optional<Disputed> held(EscrowId escrow, LedgerService ledger) {
-        return ledger.escrow(escrow)
+        return ledger.escrow(escrow, Asset.ANY)
                 .map(open -> new Disputed(
                         State.IN_ESCROW,
                         open.payer(),
@@ -93,7 +94,7 @@ final class MoneyTrails {
     /** The payment of other clients looks like an expired one. Minting and retiring pay nothing between the sides. */
     static MoneyTrail ofPayment(long number, Matter matter, Invocation call) {
         LedgerService ledger = call.advanced().service(LedgerService.class);
-        return ledger.hop(number)
+        return ledger.hop(number, Asset.ANY)
                 .filter(hop -> !hop.sources().isEmpty() && !hop.paid().isEmpty())
                 .filter(hop ->
                         isBetweenSides(hop.payment().from(), hop.payment().to(), matter))
@@ -123,11 +124,11 @@ final class MoneyTrails {
     private static MoneyTrail follow(Disputed disputed, CoinId coin, Step first, LedgerService ledger) {
         List<Long> exchanges = new ArrayList<>();
         Step next = first;
-        Optional<Hop> hop = ledger.hop(next.payment);
+        Optional<Hop> hop = ledger.hop(next.payment, Asset.ANY);
         while (hop.isPresent() && isExchange(hop.get().payment(), disputed) && exchanges.size() < Trail.HOPS_MAX) {
             exchanges.add(next.payment);
             next = Step.of(hop.get().sourceOf(next.coin).orElseThrow());
-            hop = ledger.hop(next.payment);
+            hop = ledger.hop(next.payment, Asset.ANY);
         }
         Optional<Payment> origin = hop.map(Hop::payment)
                 .filter(payment -> !isExchange(payment, disputed))

@@ -24,6 +24,13 @@ public record Asset(String name, ClientId issuer, int decimals, long cap) {
     /** The asset that every ledger has, and that a request means if it names none. */
     public static final String FIRST = "coin";
 
+    /**
+     * Stands for all assets in a lookup by number: {@link LedgerQueries.PaymentOf}, {@link LedgerQueries.HoldersOf} and
+     * {@link LedgerQueries.TrailOf}. The reader must then check the asset in the answer.
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public static final String ANY = "*";
+
     private static final int DECIMALS_MAX = 18;
     private static final Pattern NAME = Pattern.compile("([a-z][a-z0-9-]{0,31}:)?[A-Za-z0-9][\\w.-]{0,31}");
 
@@ -71,6 +78,11 @@ public record Asset(String name, ClientId issuer, int decimals, long cap) {
         checkName(name);
         checkArgument(decimals >= 0 && decimals <= DECIMALS_MAX, "expected 0 to %s decimals", DECIMALS_MAX);
         checkArgument(cap >= 1, "expected a supply cap of at least 1, got %s", cap);
+    }
+
+    /** Whether a reader that has named an asset, or {@link #ANY}, wants something of the given asset. */
+    static boolean selects(String named, String asset) {
+        return named.equals(ANY) || named.equals(asset);
     }
 
     static void checkName(String name) {

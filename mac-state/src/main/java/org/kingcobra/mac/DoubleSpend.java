@@ -8,7 +8,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.mac.Payment.Kind;
 
 /**
- * Proves that a payer promised a coin in a {@link PaymentSlip}, but spent that coin otherwise.
+ * Proves that a payer promised a coin in a {@link PaymentSlip}, but named that coin in another payment.
  *
  * <p>The slip carries the payer's signature, and the group vouches for the hop. So redeem the slip with
  * {@code Client.receipt}: anybody can verify that receipt offline, and then call {@link #reasonAgainst} on its answer.
@@ -55,6 +55,8 @@ public record DoubleSpend(PaymentSlip slip, Hop spent) {
             return "expected a slip that its payer has signed for this group";
         } else if (payment.kind() != Kind.SENT || !payment.from().equals(payer) || value() == 0) {
             return "expected a payment of the promised coin that the same payer has signed";
+        } else if (spent.change().isPresent()) {
+            return "expected a payment that names the coin, and so has no change";
         } else if (!slip.isValidAt(payment.time())) {
             return "expected a payment before the slip's deadline";
         }

@@ -9,6 +9,8 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
+import org.kingcobra.bft.schema.Since;
 
 /**
  * The commands that change the ledger.
@@ -186,8 +188,26 @@ public final class LedgerCommands {
     public record Minted(CoinId first, int count) {}
 
     /**
+     * A {@link Money.Freeze} of the account that a key had before it became a party's new key. {@code Freeze} cannot name that
+     * account, because the key now stands for the party.
+     *
+     * @param key the holder, as {@link LedgerQueries.FreezesOf} lists it
+     * @param isFrozen {@code false} to lift the freeze
+     * @param asset the asset; empty for the first
+     */
+    @Since(2)
+    @API(status = API.Status.EXPERIMENTAL)
+    public record FreezeKey(ClientKey key, boolean isFrozen, Optional<String> asset)
+            implements Command<Done>, Asset.Named<FreezeKey> {
+        @Override
+        public FreezeKey in(String name) {
+            return new FreezeKey(key, isFrozen, Optional.of(name));
+        }
+    }
+
+    /**
      * Transfers named coins, all or none, and answers with one payment for each receiver and asset. To retry it after a crash,
-     * store the command and send it under a request id.
+     * store the command and send it under a request id. A service can transfer only the first asset, and names another in {@link Money.PayCoins}.
      *
      * @param spends 1 to {@value Ledger#COINS_MAX} of the client's coins, each with its receiver. A party may instead
      *     name the coins that one of its later keys had received before the renewal
@@ -262,7 +282,8 @@ public final class LedgerCommands {
     }
 
     /**
-     * Takes coins out of circulation permanently, all or none. They are reaped in the same command.
+     * Takes coins out of circulation permanently, all or none. They are reaped in the same command. A service can retire
+     * only the first asset, and names another in {@link Money.Burn}.
      *
      * @param coins 1 to {@value Ledger#COINS_MAX} of the client's coins, all of one asset
      */
@@ -340,7 +361,7 @@ public final class LedgerCommands {
 
         /**
          * Nothing has moved, because the payer has spent the coin otherwise. The services above the ledger have
-         * received a {@link LedgerEvents.DoubleSpendAttempted}.
+         * received a {@link LedgerEvents.DoubleSpendAttempted} or a {@link LedgerEvents.AssetDoubleSpendAttempted}.
          *
          * @param evidence the slip, and the payment that contradicts it
          */

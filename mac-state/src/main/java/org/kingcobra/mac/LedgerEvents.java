@@ -4,27 +4,22 @@ import com.google.common.io.BaseEncoding;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.Since;
 
-/** The events of the ledger. Clients see only {@link Posted}, and services see all. See also {@link JointTransaction.Committed}. */
+/**
+ * The events of the ledger. Clients see only the lines of statements, and services see all. See also {@link JointTransaction.Committed}.
+ *
+ * <p>Any party can issue a worthless asset. So an event concerns only {@link Asset#FIRST}, unless its type has the word {@code Asset}.
+ */
 public final class LedgerEvents {
     private LedgerEvents() {}
 
     /**
-     * A new line of an account's statement. Each line has exactly one event, so a payment between two accounts has two. The ledger
-     * retains these events, and only the account's holder and its party may read them. A service's listener, and a follower
-     * of all subjects, get those of every asset, and must check {@link Payment#asset}.
+     * A new line of an account's statement, in any asset. Each line has exactly one event, so a payment between two accounts has two.
+     * The ledger retains these events, and only the account's holder and its party may read them.
      */
-    public sealed interface Posted {
-        /** The subject of an account's events in the first asset, which is its id in hexadecimal. */
-        static String subject(ClientId account) {
-            return account.toHex();
-        }
-
-        /** The subject of an account's events in any asset. For a further asset, a colon and its name follow the id. */
-        static String subject(ClientId account, String asset) {
-            return asset.equals(Asset.FIRST) ? subject(account) : subject(account) + ":" + asset;
-        }
-
+    @Since(2)
+    public sealed interface PostedInAnyAsset {
         /** The account whose statement has this line. */
         ClientId account();
 
@@ -35,6 +30,19 @@ public final class LedgerEvents {
 
         /** The value of the account's coins after the payment, including those in escrow. */
         long balance();
+    }
+
+    /** A new line of an account's statement in the first asset. */
+    public sealed interface Posted extends PostedInAnyAsset {
+        /** The subject of an account's events in the first asset, which is its id in hexadecimal. */
+        static String subject(ClientId account) {
+            return account.toHex();
+        }
+
+        /** The subject of an account's events in any asset. For {@link AssetReceived} and {@link AssetSent}, a colon and the asset follow the id. */
+        static String subject(ClientId account, String asset) {
+            return asset.equals(Asset.FIRST) ? subject(account) : subject(account) + ":" + asset;
+        }
     }
 
     /** An account has received a payment or new coins. A payment to oneself has only this event. */
@@ -53,6 +61,36 @@ public final class LedgerEvents {
         }
     }
 
+    /** As {@link Received}, in an asset other than the first. */
+    @Since(2)
+    public record AssetReceived(Payment payment, long line, long balance) implements PostedInAnyAsset {
+        @Override
+        public ClientId account() {
+            return payment.to();
+        }
+    }
+
+    /** As {@link Sent}, in an asset other than the first. */
+    @Since(2)
+    public record AssetSent(Payment payment, long line, long balance) implements PostedInAnyAsset {
+        @Override
+        public ClientId account() {
+            return payment.from();
+        }
+    }
+
+    static PostedInAnyAsset posted(ClientId account, Payment payment, long line, long balance) {
+        boolean isSent = payment.effectOn(account) < 0;
+        if (payment.asset().equals(Asset.FIRST)) {
+            return isSent ? new Sent(payment, line, balance) : new Received(payment, line, balance);
+        }
+        return isSent ? new AssetSent(payment, line, balance) : new AssetReceived(payment, line, balance);
+    }
+
+    static boolean namesAsset(String subject) {
+        return subject.indexOf(':') >= 0;
+    }
+
     static Optional<ClientId> accountOf(String subject) {
         int colon = subject.indexOf(':');
         String id = colon < 0 ? subject : subject.substring(0, colon);
@@ -67,6 +105,12 @@ public final class LedgerEvents {
     /** A payer signed a payment slip for a coin and spent the coin otherwise. The receiver redeemed it in time. */
     public record DoubleSpendAttempted(DoubleSpend evidence) {}
 
+    /** As {@link DoubleSpendAttempted}, in an asset other than the first. */
+    public record AssetDoubleSpendAttempted(DoubleSpend evidence) {}
+
     /** Coins in escrow went to the payee, by the payer's own command. */
     public record EscrowReleased(EscrowId id, ClientId payer, ClientId payee, long value, String asset) {}
+
+    /** As {@link EscrowReleased}, in an asset other than the first. */
+    public record AssetEscrowReleased(EscrowId id, ClientId payer, ClientId payee, long value, String asset) {}
 }

@@ -9,6 +9,7 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
+import org.kingcobra.bft.schema.Since;
 
 /**
  * The ledger's queries and their answers. Each is a linearizable read. All are immutable and thread-safe.
@@ -117,6 +118,59 @@ public final class LedgerQueries {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record ListAssets(Optional<String> after) implements Query<List<Asset>> {}
+
+    /**
+     * Asks for the next {@value #PAGE_PAYMENTS} frozen accounts of an asset, ascending by holder. A shorter page is the last. The issuer
+     * may ask, and so may a service and a group's single owner. If the authority is the issuer, each party may.
+     *
+     * @param after empty, or the last holder of the previous page
+     * @param asset the asset; empty for the first
+     */
+    @Since(2)
+    @API(status = API.Status.EXPERIMENTAL)
+    public record FreezesOf(Optional<ClientKey> after, Optional<String> asset)
+            implements Query<List<FrozenAccount>>, Asset.Named<FreezesOf> {
+        /** Asks for the first page, in the first asset. */
+        public FreezesOf() {
+            this(Optional.empty(), Optional.empty());
+        }
+
+        @Override
+        public FreezesOf in(String name) {
+            return new FreezesOf(after, Optional.of(name));
+        }
+    }
+
+    /**
+     * An account with a {@link Money.Freeze}.
+     *
+     * @param holder the account's holder
+     * @param frozenBy the issuer at the time of the freeze, or the {@linkplain Money#account(int) account} of the service that has frozen it
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record FrozenAccount(ClientId holder, ClientId frozenBy) {}
+
+    /**
+     * Asks for the tags of the next {@value #PAGE_PAYMENTS} services with a {@link Money.Grant}, ascending. A shorter page is the last.
+     * It has the same readers as {@link FreezesOf}.
+     *
+     * @param after empty, or the last tag of the previous page
+     * @param asset the asset; empty for the first
+     */
+    @Since(2)
+    @API(status = API.Status.EXPERIMENTAL)
+    public record GrantsOf(Optional<Integer> after, Optional<String> asset)
+            implements Query<List<Integer>>, Asset.Named<GrantsOf> {
+        /** Asks for the first page, in the first asset. */
+        public GrantsOf() {
+            this(Optional.empty(), Optional.empty());
+        }
+
+        @Override
+        public GrantsOf in(String name) {
+            return new GrantsOf(after, Optional.of(name));
+        }
+    }
 
     /**
      * Asks for an account's balance, including its money in escrow, after all payments before a time. The answer is
@@ -234,9 +288,25 @@ public final class LedgerQueries {
      * Asks for a payment by its number.
      *
      * @param number its {@link Payment#number}
+     * @param asset the expected asset, or {@link Asset#ANY}; empty for the first. Another is refused as {@code ASSETS_DIFFER}
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record PaymentOf(long number) implements Query<Payment> {}
+    public record PaymentOf(long number, @Since(2) Optional<String> asset)
+            implements Query<Payment>, Asset.Named<PaymentOf> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param number its {@link Payment#number}
+         */
+        public PaymentOf(long number) {
+            this(number, Optional.empty());
+        }
+
+        @Override
+        public PaymentOf in(String name) {
+            return new PaymentOf(number, Optional.of(name));
+        }
+    }
 
     /**
      * Asks for {@value #PAGE_PAYMENTS} payments of one account or of all, newest first.
@@ -278,17 +348,34 @@ public final class LedgerQueries {
      * Answers with one state for each coin. It is refused if one of them was never issued.
      *
      * @param coins the coins' ids
+     * @param asset the expected asset, or {@link Asset#ANY}; empty for the first. Another is refused as {@code ASSETS_DIFFER}
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record HoldersOf(List<CoinId> coins) implements Query<List<CoinState>> {
+    public record HoldersOf(List<CoinId> coins, @Since(2) Optional<String> asset)
+            implements Query<List<CoinState>>, Asset.Named<HoldersOf> {
         /**
          * Checks the number of coins.
          *
          * @param coins the coins to look up
+         * @param asset their asset
          * @throws IllegalArgumentException if there are too many
          */
         public HoldersOf {
             checkAsked(coins);
+        }
+
+        /**
+         * Concerns the first asset.
+         *
+         * @param coins the coins' ids
+         */
+        public HoldersOf(List<CoinId> coins) {
+            this(coins, Optional.empty());
+        }
+
+        @Override
+        public HoldersOf in(String name) {
+            return new HoldersOf(coins, Optional.of(name));
         }
     }
 
@@ -454,9 +541,27 @@ public final class LedgerQueries {
      * @param coin the coin's id
      * @param fromPayment 0 for the newest hop of a living coin. Otherwise the number of any payment that gave the
      *     coin, as in {@link Trail#next}; that also works for a reaped coin
+     * @param asset the expected asset, or {@link Asset#ANY}; empty for the first. Another is refused as {@code ASSETS_DIFFER}
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record TrailOf(CoinId coin, long fromPayment) implements Query<Trail> {}
+    public record TrailOf(
+            CoinId coin, long fromPayment, @Since(2) Optional<String> asset)
+            implements Query<Trail>, Asset.Named<TrailOf> {
+        /**
+         * Concerns the first asset.
+         *
+         * @param coin the coin's id
+         * @param fromPayment 0, or a payment that gave the coin
+         */
+        public TrailOf(CoinId coin, long fromPayment) {
+            this(coin, fromPayment, Optional.empty());
+        }
+
+        @Override
+        public TrailOf in(String name) {
+            return new TrailOf(coin, fromPayment, Optional.of(name));
+        }
+    }
 
     /**
      * Asks for the coins that a key had received before it became a party's new key. That can happen only in a group that serves every key.

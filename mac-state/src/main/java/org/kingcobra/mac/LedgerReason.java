@@ -34,6 +34,12 @@ enum LedgerReason implements Reason {
     // Assets and freezes
     NO_SUCH_ASSET("check the asset's name with ListAssets, or have it defined with DefineAsset"),
     OTHER_ASSET("coin {0} is not of the asset {1}: name the coin's asset, and use one asset in a request"),
+    NAME_THE_ASSET("this is of the asset {0}, and the query is for {1}: name the asset that you expect, or * for any"),
+    FIRST_ASSET_ONLY("a service's Transfer and Retire take only the first asset: name another with PayCoins or Burn"),
+    FOLLOW_ASSET_EVENTS(
+            "Received and Sent concern only the asset coin: follow AssetReceived and AssetSent under this subject"),
+    FREEZES_NOT_INDEXED(
+            "the freezes of an earlier release are not indexed yet: send any Freeze to start that, and ask again in a minute"),
     ISSUER_ONLY("only the issuer of {0} may send this: LookUpAsset shows that issuer"),
     ADMINISTRATOR_ONLY(
             "only the ledger's administrator may send this, or a party's own key for an asset named PARTY:NAME whose issuer is its client"),

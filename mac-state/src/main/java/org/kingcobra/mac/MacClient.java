@@ -1,5 +1,7 @@
 package org.kingcobra.mac;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -79,10 +81,25 @@ public final class MacClient {
                         .thenApply(answer -> answer.map(Minted::first)));
     }
 
-    /** Follows the payments to this client, from a position that the caller can store. Close the follower after use. */
+    /**
+     * Follows the payments to this client in the first asset, from a position that the caller can store. Close the follower after use.
+     *
+     * @throws IllegalStateException if this client is {@linkplain #in in} another asset
+     */
     public EventFollower<LedgerEvents.Received> received() {
+        checkState(asset.equals(Asset.FIRST), "Received concerns only coin: call assetReceived() for %s", asset);
+        return EventFollower.of(client, Ledger.NAME, LedgerEvents.Posted.subject(id()), LedgerEvents.Received.class);
+    }
+
+    /**
+     * As {@link #received}, for a client that is {@linkplain #in in} another asset.
+     *
+     * @throws IllegalStateException if this client is in the first asset
+     */
+    public EventFollower<LedgerEvents.AssetReceived> assetReceived() {
+        checkState(!asset.equals(Asset.FIRST), "AssetReceived concerns only further assets: call received() for coin");
         return EventFollower.of(
-                client, Ledger.NAME, LedgerEvents.Posted.subject(id(), asset), LedgerEvents.Received.class);
+                client, Ledger.NAME, LedgerEvents.Posted.subject(id(), asset), LedgerEvents.AssetReceived.class);
     }
 
     Digest groupId() {
@@ -110,12 +127,10 @@ public final class MacClient {
      * coin, and the coin is free and of this client's asset. A coin in an account that this client may not see gives {@code NOT_A_READER}.
      */
     public CompletableFuture<Answer<MacCoin>> receive(CoinId id) {
-        return then(client.submit(new HoldersOf(List.of(id))), coins -> {
+        return then(client.submit(new HoldersOf(List.of(id)).in(asset)), coins -> {
             CoinState coin = coins.get(0);
             if (!coin.holder().equals(Optional.of(id()))) {
                 return refused(LedgerStatus.NOT_THE_OWNER);
-            } else if (!coin.asset().equals(Optional.of(asset))) {
-                return refused(LedgerStatus.ASSETS_DIFFER);
             }
             return coin.condition() == CoinCondition.FREE
                     ? done(new MacCoin(this, id, coin.denomination(), coin.hop()))

@@ -67,7 +67,7 @@ public final class MacCoin {
 
     /**
      * Signs a slip for the coin, and uses up the handle. Take the coin from {@link MacClient#coin}, so that nothing else names it.
-     * Until the slip is redeemed or has expired, keep at least its value: the receiver could otherwise prove a double spend.
+     * A payment by amount may still take the coin. The slip is then refused, and accuses nobody.
      *
      * @param payer the identity of this client
      * @param deadlineMicros agreed time at which the slip expires

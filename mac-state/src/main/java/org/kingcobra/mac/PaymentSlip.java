@@ -14,10 +14,10 @@ import org.kingcobra.bft.schema.RecordCodec;
  * A signed payment that works like a cheque: the payer hands it directly to the receiver, without involving the group.
  *
  * <p>The receiver collects the coin by sending {@link LedgerCommands.Redeem} before the deadline. If the payer has
- * signed the coin away to someone else, the answer proves a {@link DoubleSpend}.
+ * named the coin in another payment, the answer proves a {@link DoubleSpend}.
  *
  * <p>Nothing is reserved, so a receiver must redeem a slip before it delivers, or demand an escrow. As a payer, use
- * {@link MacCoin#promise}, and keep enough money for all open slips. A replacement of your key voids its slips.
+ * {@link MacCoin#promise}. A replacement of your key voids its slips.
  *
  * @param signer the key that has signed. Its client is the payer, whose id {@code ClientRequests.ClientOf} returns
  * @param spend the coin and its receiver's id. The signature covers it, so the group refuses a later key here

@@ -37,6 +37,7 @@ import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerEvents.AssetReceived;
 import org.kingcobra.mac.LedgerEvents.Posted;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries.AssetsOf;
@@ -119,7 +120,8 @@ class AssetTest {
         assertEquals(
                 new Statement(List.of(new StatementLine(1, paid, 900)), 1, 900, false),
                 cast.call(EVE, new StatementOf(EVE.id(), 0).in(EUR)));
-        assertTrue(cast.call(DESK, new TrailOf(coinOf(EVE, EUR).id(), 0)).isComplete());
+        assertTrue(cast.call(DESK, new TrailOf(coinOf(EVE, EUR).id(), 0).in(EUR))
+                .isComplete());
         assertEquals(
                 List.of("9.00 EUR", "50 bob:GO"),
                 Lists.transform(
@@ -170,7 +172,7 @@ class AssetTest {
         for (Identity reader : List.of(CAROL, ALICE, EVE, BOB, DESK)) {
             cast.harness
                     .client(reader)
-                    .on(Received.class, Posted.subject(CAROL.id(), GO), event -> hearers.add(reader));
+                    .on(AssetReceived.class, Posted.subject(CAROL.id(), GO), event -> hearers.add(reader));
         }
         cast.done(EVE, new Pay(CAROL.id(), 1).in(GO));
         assertEquals(List.of(CAROL, ALICE), hearers);

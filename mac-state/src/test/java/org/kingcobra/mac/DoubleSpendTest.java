@@ -87,10 +87,16 @@ class DoubleSpendTest {
     }
 
     @Test
-    void payingTheReceiverOnlyAPartOfTheCoinConvicts() {
-        cast.done(ALICE, transfer(spend(2, 0, BOB)));
-        cast.done(ALICE, new Pay(CAROL.id(), 9, "secret"));
-        assertEquals(Optional.empty(), convictAlice().spent().payment().reference());
+    void aPaymentByAmountAccusesNobodyWhateverItLeavesThePayer() {
+        for (long amount : List.of(9L, 10L, 11L, 20L)) {
+            for (Identity payee : List.of(BOB, CAROL)) {
+                Cast group = Cast.withThreeCoins();
+                group.done(ALICE, new Pay(payee.id(), amount));
+
+                group.refused(LedgerStatus.HOP_GONE_BY, CAROL, REDEEM);
+                assertEquals(List.of(), group.heard);
+            }
+        }
     }
 
     @Test
@@ -167,14 +173,17 @@ class DoubleSpendTest {
     }
 
     @Test
-    void onePaymentWithChangeHonorsNoneOfItsCoins() {
-        cast.done(ALICE, new Pay(CAROL.id(), 11));
-        convictAlice();
+    void aPaymentWithChangeIsNoEvidenceOffline() {
+        cast.done(ALICE, new Pay(BOB.id(), 11));
+
+        assertNotEquals(
+                "", new DoubleSpend(REDEEM.slip(), cast.ledger().hopsAfter(2).get(0)).reasonAgainst(GROUP, ALICE.id()));
     }
 
     @Test
-    void aPayerThatKeepsThePromisedValueIsNotAccusedOfTheLedgersChoice() {
-        cast.done(ALICE, new Pay(BOB.id(), 10));
+    void aPayerWhoseOtherMoneyAServiceHasTakenIsNotAccusedOfTheLedgersChoice() {
+        cast.viaShop(ALICE, new Money.PayCoins(BOB.id(), List.of(new CoinId(2))));
+        cast.done(ALICE, new Pay(BOB.id(), 3));
         cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, REDEEM);
         assertEquals(List.of(), cast.heard);
     }

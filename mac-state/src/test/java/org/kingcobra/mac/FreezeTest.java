@@ -11,19 +11,24 @@ import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.SHOP;
 import static org.kingcobra.mac.Trades.DEADLINE;
 
+import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Commit;
@@ -34,6 +39,9 @@ import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.FreezesOf;
+import org.kingcobra.mac.LedgerQueries.FrozenAccount;
+import org.kingcobra.mac.LedgerQueries.GrantsOf;
 import org.kingcobra.mac.Money.Burn;
 import org.kingcobra.mac.Money.Freeze;
 import org.kingcobra.mac.Money.Hold;
@@ -100,17 +108,81 @@ class FreezeTest {
     }
 
     @Test
-    void moneyComesInAndEarlierEscrowsSettle() {
+    void moneyComesInAndAServiceSettlesItsEarlierEscrows() {
         EscrowId held = cast.viaShop(CAROL, new Hold(BOB.id(), 20)).escrow();
-        EscrowId own = cast.done(CAROL, new OpenEscrow(BOB.id(), 5, DEADLINE)).escrow();
+
         cast.done(MINT, FREEZE);
 
         cast.done(BOB, new Pay(CAROL.id(), 1));
         cast.viaShop(BOB, new ReleasePart(held, BOB.id(), 15));
         cast.viaShop(BOB, new Refund(held));
-        cast.done(CAROL, new Release(own));
 
-        assertEquals(new Balance(81, 0, true), balance());
+        assertEquals(new Balance(86, 0, true), balance());
+    }
+
+    @Test
+    void aFrozenHolderReleasesItsOwnEscrowOnlyAfterTheFreeze() {
+        Release release = new Release(
+                cast.done(CAROL, new OpenEscrow(BOB.id(), 5, DEADLINE)).escrow());
+        cast.done(MINT, FREEZE);
+
+        cast.refused(LedgerStatus.ACCOUNT_FROZEN, CAROL, release);
+        cast.refusedViaShop(LedgerStatus.ACCOUNT_FROZEN, CAROL, release);
+
+        cast.done(MINT, LIFT);
+        assertEquals(5, cast.done(CAROL, release));
+    }
+
+    @Test
+    void aRevokedClientsTimerReleasesNoEscrow() {
+        Release release = new Release(
+                cast.done(CAROL, new OpenEscrow(BOB.id(), 5, DEADLINE)).escrow());
+        Cast.Run later = cast.script(call -> call.call(release));
+        cast.done(CAROL, cast.script(call -> call.afterRunningTime(Duration.ofSeconds(1), later)));
+        bank.revoke(CAROL.id());
+
+        cast.harness.advance(Duration.ofSeconds(10));
+
+        assertEquals(100, cast.ledger().balance(BOB.id()));
+    }
+
+    @Test
+    void aNewIssuerFindsTheFreezesAndGrantsOfItsAsset() {
+        cast.done(MINT, new DefineAsset("GO", ALICE.id()));
+        cast.done(ALICE, new Money.Grant(SHOP, true).in("GO"));
+        cast.done(ALICE, FREEZE.in("GO"));
+        cast.viaShop(BOB, new Freeze(BOB.id(), true));
+        cast.done(MINT, new LedgerCommands.ChangeAsset("GO", Optional.of(BOB.id()), Optional.empty()));
+
+        assertEquals(List.of(new FrozenAccount(CAROL.id(), ALICE.id())), cast.call(BOB, new FreezesOf().in("GO")));
+        assertEquals(List.of(new FrozenAccount(BOB.id(), Money.account(SHOP))), cast.call(MINT, new FreezesOf()));
+        assertEquals(List.of(SHOP), cast.call(BOB, new GrantsOf().in("GO")));
+        assertEquals(List.of(), cast.call(BOB, new GrantsOf(Optional.of(SHOP), Optional.of("GO"))));
+        for (Request<?> query : List.<Request<?>>of(new FreezesOf().in("GO"), new GrantsOf().in("GO"))) {
+            List.of(ALICE, CAROL, MINT).forEach(other -> cast.refused(CoreStatus.NOT_A_READER, other, query));
+        }
+
+        cast.done(BOB, LIFT.in("GO"));
+        cast.done(BOB, new Money.Grant(SHOP, false).in("GO"));
+        assertEquals(List.of(), cast.call(BOB, new FreezesOf().in("GO")));
+        assertEquals(List.of(), cast.call(BOB, new GrantsOf().in("GO")));
+    }
+
+    @Test
+    void theListOfFreezesHasPages() {
+        Cast open = new Cast(CONFIGURATION);
+        List<ClientId> holders = LongStream.rangeClosed(0, LedgerQueries.PAGE_PAYMENTS)
+                .mapToObj(Cast::key)
+                .sorted()
+                .toList();
+        holders.forEach(holder -> open.call(MINT, new Freeze(holder, true)));
+
+        List<FrozenAccount> all = new ArrayList<>(open.call(MINT, new FreezesOf()));
+        assertEquals(LedgerQueries.PAGE_PAYMENTS, all.size());
+        ClientKey last = ClientKey.of(all.get(all.size() - 1).holder());
+        all.addAll(open.call(MINT, new FreezesOf(Optional.of(last), Optional.empty())));
+
+        assertEquals(holders, Lists.transform(all, FrozenAccount::holder));
     }
 
     @Test

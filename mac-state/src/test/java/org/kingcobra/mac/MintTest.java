@@ -114,8 +114,25 @@ class MintTest {
                 ALICE,
                 new Release(rich.viaShop(ALICE, new Hold(Money.account(SHOP), Long.MAX_VALUE))
                         .escrow()));
-        rich.viaShop(ALICE, new Burn(Long.MAX_VALUE));
         rich.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new MintAmount(1, ALICE.id()));
+        rich.viaShop(ALICE, new Burn(Long.MAX_VALUE));
+        rich.fund(ALICE, Long.MAX_VALUE);
+    }
+
+    @Test
+    void onlyTheCoinsThatExistLimitMinting() {
+        Cast bank = new Cast(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE));
+        long ether = 1_000_000_000_000_000_000L;
+        bank.fund(BOB, 7);
+        bank.viaShop(BOB, new Hold(ALICE.id(), 2));
+        for (int deposit = 0; deposit < 30; deposit++) {
+            bank.fund(ALICE, ether);
+            bank.done(ALICE, new Burn(ether));
+        }
+
+        assertEquals(new Supply(Long.MAX_VALUE, 3 * ether + 7, 5, 2, 3 * ether), bank.call(BOB, new TotalSupply()));
+        bank.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new MintAmount(Long.MAX_VALUE - 6, ALICE.id()));
+        bank.fund(ALICE, Long.MAX_VALUE - 7);
     }
 
     @Test

@@ -15,6 +15,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -236,6 +237,42 @@ class MoneyOfPartiesTest {
         cast.done(third, new Money.Release(owed));
         cast.assertBalances(5, 25, 25); // The third id is a key of Bob now.
         assertEquals(List.of(), cast.call(third, HELD_BY_CAROL));
+    }
+
+    @Test
+    void aFreezeAfterAKeyHasBecomeAPartysKeyHoldsWhatItHadReceived() {
+        Cast cast = Cast.ofPartiesServingAll(Cast.CONFIGURATION);
+        cast.fund(CAROL, 30);
+        Money.Release release = new Money.Release(
+                cast.done(CAROL, new OpenEscrow(ALICE.id(), 5, Trades.DEADLINE)).escrow());
+        renewBob(cast, BOB, CAROL);
+        Command<?> transfer = transfer(cast.call(CAROL, HELD_BY_CAROL).get(0).to(ALICE.id()));
+
+        cast.done(MINT, new Money.Freeze(CAROL.id(), true));
+        cast.refused(LedgerStatus.ACCOUNT_FROZEN, CAROL, transfer);
+        cast.refused(LedgerStatus.ACCOUNT_FROZEN, CAROL, release);
+
+        cast.done(MINT, new Money.Freeze(CAROL.id(), false));
+        cast.done(CAROL, transfer);
+        cast.done(CAROL, release);
+    }
+
+    @Test
+    void aFreezeBeforeAKeyBecomesAPartysKeyHoldsUntilTheIssuerLiftsIt() {
+        Cast cast = Cast.ofPartiesServingAll(Cast.CONFIGURATION);
+        cast.fund(ALICE, 5);
+        EscrowId owed =
+                cast.done(ALICE, new OpenEscrow(CAROL.id(), 5, Trades.DEADLINE)).escrow();
+        cast.done(MINT, new Money.Freeze(CAROL.id(), true));
+        renewBob(cast, BOB, CAROL);
+
+        cast.done(ALICE, new Money.Release(owed));
+        Command<?> transfer = transfer(cast.call(CAROL, HELD_BY_CAROL).get(0).to(BOB.id()));
+        cast.refused(LedgerStatus.ACCOUNT_FROZEN, CAROL, transfer);
+
+        ClientId frozen = cast.call(MINT, new LedgerQueries.FreezesOf()).get(0).holder();
+        cast.done(MINT, new LedgerCommands.FreezeKey(ClientKey.of(frozen), false, Optional.empty()));
+        cast.done(CAROL, transfer);
     }
 
     @Test

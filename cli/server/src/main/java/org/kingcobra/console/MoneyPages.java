@@ -24,7 +24,7 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
     private static final int HOPS_SHOWN = 12;
 
     Optional<Detail> payment(long number, Instant now) {
-        return Lookups.find(client, new PaymentOf(number))
+        return Lookups.find(client, new PaymentOf(number).in(Asset.ANY))
                 .map(payment -> including(payment.asset()).detail(payment, now));
     }
 
@@ -102,9 +102,9 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
 
     /** The trail begins at a payment, or with 0 at the newest. A reaped coin has no newest payment. */
     Optional<Detail> coin(CoinId coin, long fromPayment) {
-        Optional<Trail> hops = Lookups.find(client, new TrailOf(coin, fromPayment));
+        Optional<Trail> hops = Lookups.find(client, new TrailOf(coin, fromPayment).in(Asset.ANY));
         Optional<CoinState> state =
-                Lookups.find(client, new HoldersOf(List.of(coin))).map(states -> states.get(0));
+                Lookups.find(client, new HoldersOf(List.of(coin)).in(Asset.ANY)).map(states -> states.get(0));
         MoneyPages pages = including(state.flatMap(CoinState::asset)
                 .or(() -> hops.flatMap(page -> page.hops().stream().findFirst())
                         .map(hop -> hop.payment().asset()))

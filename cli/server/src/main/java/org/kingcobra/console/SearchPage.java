@@ -17,6 +17,7 @@ import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.LookUpAsset;
@@ -68,14 +69,14 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
     private Optional<Html> describe(String kind, long number) {
         return switch (kind) {
             case "payment" ->
-                Lookups.find(client, new PaymentOf(number))
+                Lookups.find(client, new PaymentOf(number).in(Asset.ANY))
                         .map(paid -> Html.of(
                                 "{} from {} to {}",
                                 names.amounts().text(paid.amount(), paid.asset()),
                                 names.unlinked(paid.from()),
                                 names.unlinked(paid.to())));
             case "coin" ->
-                Lookups.find(client, new HoldersOf(List.of(new CoinId(number))))
+                Lookups.find(client, new HoldersOf(List.of(new CoinId(number))).in(Asset.ANY))
                         .map(states -> states.get(0))
                         .map(coin -> coin.holder().isEmpty()
                                 ? Html.of("split, merged or retired")

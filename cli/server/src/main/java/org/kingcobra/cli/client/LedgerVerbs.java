@@ -216,8 +216,8 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
 
     private Plan trail(List<String> words) {
         CoinId coin = new CoinId(number("a coin", words.get(0), 1));
-        Trail trail =
-                value(client.submit(new TrailOf(coin, words.size() > 1 ? number("a payment", words.get(1), 1) : 0)));
+        Trail trail = value(client.submit(
+                new TrailOf(coin, words.size() > 1 ? number("a payment", words.get(1), 1) : 0).in(Asset.ANY)));
         String flaw = trail.reasonAgainst(trail.head());
         if (!flaw.isEmpty()) {
             throw new RefusedException("TRAIL_NOT_PROVED " + flaw);

@@ -23,6 +23,7 @@ import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerService;
@@ -196,7 +197,7 @@ final class StoredLedger {
         void readNew(BatchExecutor state, Consumer<Hop> target) {
             boolean hasMore = state.hasServices() && state.activeServices().containsKey(Ledger.NAME);
             while (hasMore) {
-                List<Hop> page = state.service(LedgerService.class).hopsAfter(last);
+                List<Hop> page = state.service(LedgerService.class).hopsAfter(last, Asset.ANY);
                 for (Hop hop : page) {
                     last = hop.payment().number();
                     target.accept(hop);

@@ -64,6 +64,7 @@ import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.PaymentSlip;
@@ -195,8 +196,14 @@ class VerifyCommandTest {
                 Identities.wellKnown("alice"),
                 new Spend(coin.id(), coin.hop(), client("authority").id()),
                 Long.MAX_VALUE);
-        assertSays(ExitCode.OK, "alice paid bob 1.", verify(receipt("alice", "send 1 bob")));
+        Transfer named = new Transfer(
+                List.of(new Spend(coin.id(), coin.hop(), client("bob").id())));
+        assertSays(
+                ExitCode.OK,
+                "alice paid bob 1.",
+                verify(client("alice").receipt(named).file()));
         assertSays(ExitCode.OK, "Held by bob after payment 2 in batch", verify(receipt("bob", "trail 1")));
+        assertSays(ExitCode.OK, "bob paid alice 1.", verify(receipt("bob", "send 1 alice")));
         assertSays(
                 ExitCode.OK,
                 "Double spend: alice signed a payment slip for coin 1 to authority",
