@@ -59,9 +59,14 @@ final class MoneyBugs {
                         "service-payment-accuses",
                         "a service's payment counts as a double spend of its payer",
                         new Edit(
-                                MAC + "HopLog",
-                                "hop.payment().kind() == Kind.SENT",
-                                "hop.payment().kind() != Kind.CHANGED")));
+                                MAC + "CoinBook",
+                                "order.kind == Kind.SENT && namesCoins",
+                                "order.kind == Kind.PAID || namesCoins")),
+                bug(
+                        "honest-payer-convicted",
+                        "a coin that the ledger has chosen for a payment by amount counts as a double spend",
+                        new Edit(
+                                MAC + "CoinBook", "order.kind == Kind.SENT && namesCoins", "order.kind == Kind.SENT")));
     }
 
     static List<PlantedBug> assets() {

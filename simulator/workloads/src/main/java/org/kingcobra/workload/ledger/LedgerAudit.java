@@ -15,7 +15,9 @@ import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerEvents.Posted;
+import org.kingcobra.mac.LedgerEvents.AssetReceived;
+import org.kingcobra.mac.LedgerEvents.AssetSent;
+import org.kingcobra.mac.LedgerEvents.PostedInAnyAsset;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerEvents.Sent;
 import org.kingcobra.mac.LedgerQueries;
@@ -78,7 +80,7 @@ final class LedgerAudit {
     }
 
     /** Only an account's holder and its party may receive its event. The period that ends now is closed, although payments go on. */
-    void checkNewEvent(Posted event, LedgerView ledger) {
+    void checkNewEvent(PostedInAnyAsset event, LedgerView ledger) {
         for (ClientId reader : readers(ledger)) {
             expect(
                     "the right to read an event",
@@ -102,7 +104,7 @@ final class LedgerAudit {
 
     /** A follower of all accounts gets exactly the events of those that it may see, also after their payments have left. */
     private void checkRetainedEvents(ClientId key, LedgerView ledger) {
-        List<String> topics = Stream.of(Sent.class, Received.class)
+        List<String> topics = Stream.of(Sent.class, Received.class, AssetSent.class, AssetReceived.class)
                 .map(type -> ReadEvents.allSubjectsOf(RecordCodec.of(type).name()))
                 .toList();
         List<Object> actual = new ArrayList<>();

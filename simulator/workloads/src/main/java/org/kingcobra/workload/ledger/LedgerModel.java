@@ -47,7 +47,9 @@ import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
-import org.kingcobra.mac.LedgerEvents.Posted;
+import org.kingcobra.mac.LedgerEvents.AssetReceived;
+import org.kingcobra.mac.LedgerEvents.AssetSent;
+import org.kingcobra.mac.LedgerEvents.PostedInAnyAsset;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerEvents.Sent;
 import org.kingcobra.mac.LedgerQueries;
@@ -58,6 +60,8 @@ import org.kingcobra.mac.LedgerQueries.CoinCondition;
 import org.kingcobra.mac.LedgerQueries.EscrowPage;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.EscrowsOfAccount;
+import org.kingcobra.mac.LedgerQueries.FreezesOf;
+import org.kingcobra.mac.LedgerQueries.GrantsOf;
 import org.kingcobra.mac.LedgerQueries.HeldByKey;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
@@ -168,6 +172,8 @@ final class LedgerModel {
     private void defineQueries() {
         query(LookUpAsset.class, (query, step) -> assets.require(query.name(), step));
         query(ListAssets.class, (query, step) -> assets.page(query));
+        query(FreezesOf.class, accounts::freezes);
+        query(GrantsOf.class, assets::grants);
         query(AssetsOf.class, accounts::assetsOf);
         query(TotalSupply.class, (query, step) -> accounts.supply(assets.require(query.assetName(), step)));
         query(BalancesOf.class, accounts::balancesOf);
@@ -324,7 +330,13 @@ final class LedgerModel {
 
         @Override
         public void published(String topic, ByteString payload) {
-            Stream.of(Sent.class, Received.class, Cashier.TimerRan.class, Cashier.Overheard.class)
+            Stream.of(
+                            Sent.class,
+                            Received.class,
+                            AssetSent.class,
+                            AssetReceived.class,
+                            Cashier.TimerRan.class,
+                            Cashier.Overheard.class)
                     .filter(type -> topic.startsWith(RecordCodec.of(type).name()))
                     .forEach(type -> events.add(Map.entry(
                             topic, RecordCodec.of(type).tryDecode(payload).orElseThrow())));
@@ -366,7 +378,7 @@ final class LedgerModel {
         }
 
         private void follow(String topic, Object event) {
-            if (event instanceof Posted posted) {
+            if (event instanceof PostedInAnyAsset posted) {
                 expect("the topic of an event", ModelAccounts.topicOf(posted), topic);
                 accounts.announced.add(posted);
             } else if (event instanceof Cashier.TimerRan ran) {
@@ -418,7 +430,7 @@ final class LedgerModel {
             if (!retention.kept.isEmpty() && !ledger.keeps(retention.kept.firstKey())) {
                 retention.followRemovals(Cashier.oldestPayment(ledger::read), now());
             }
-            Iterables.limit(Iterables.filter(published, Posted.class), 2)
+            Iterables.limit(Iterables.filter(published, PostedInAnyAsset.class), 2)
                     .forEach(event -> audit.checkNewEvent(event, ledger));
             accounts.touched.clear();
             events.clear();

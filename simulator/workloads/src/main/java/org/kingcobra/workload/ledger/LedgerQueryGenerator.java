@@ -18,6 +18,8 @@ import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.EscrowsOfAccount;
+import org.kingcobra.mac.LedgerQueries.FreezesOf;
+import org.kingcobra.mac.LedgerQueries.GrantsOf;
 import org.kingcobra.mac.LedgerQueries.HeldByKey;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
@@ -46,6 +48,9 @@ record LedgerQueryGenerator(LedgerModel model, RandomStream random) {
         CoinId coin = anyOf(model.coins.free(account), Coin::id).orElseGet(this::anyCoin);
         Optional<EscrowId> escrow = cursor(model.escrows.everOpened, id -> id);
         Optional<String> after = random.below(2) == 0 ? Optional.empty() : Optional.of(anyAsset());
+        // A lookup by number names the account's asset, any asset, or none.
+        Optional<String> expected = List.of(Optional.of(asset), Optional.of(Asset.ANY), Optional.<String>empty())
+                .get((int) (payment % 3));
         return List.of(
                 new LookUpAsset(asset),
                 new ListAssets(after),
@@ -54,21 +59,23 @@ record LedgerQueryGenerator(LedgerModel model, RandomStream random) {
                 new BalancesOf(List.of(holder)).in(asset),
                 new BalancesOf(List.of(holder, Cashier.ACCOUNT)).in(asset),
                 new HoldingsOf(holder).in(asset),
-                new HoldersOf(List.of(coin, random.below(2) == 0 ? coin : anyCoin())),
+                new HoldersOf(List.of(coin, random.below(2) == 0 ? coin : anyCoin()), expected),
                 balanceAt(account),
                 statement(account),
-                new PaymentOf(random.below(4) == 0 ? anyNumber() : payment),
+                new PaymentOf(random.below(4) == 0 ? anyNumber() : payment, expected),
                 new RecentPayments(Optional.of(holder), paymentCursor()).in(asset),
                 new RecentPayments(Optional.empty(), paymentCursor()).in(asset),
                 new HopsAfter(paymentCursor()).in(asset),
-                new TrailOf(coin, 0),
-                new TrailOf(anyOf(model.trails.coinsGivenBy(payment), Coin::id).orElse(coin), payment),
+                new TrailOf(coin, 0, expected),
+                new TrailOf(anyOf(model.trails.coinsGivenBy(payment), Coin::id).orElse(coin), payment, expected),
                 new EscrowsOf(
                                 random.below(3) == 0 ? Ledger.TAG : Cashier.TAG,
                                 escrow.map(EscrowId::number).orElse(0L))
                         .in(asset),
                 new EscrowsOfAccount(holder, random.pick(Side.class), escrow).in(asset),
-                new HeldByKey(ClientKey.of(holder)).in(asset));
+                new HeldByKey(ClientKey.of(holder)).in(asset),
+                new FreezesOf(after.map(any -> ClientKey.of(holder)), Optional.of(asset)),
+                new GrantsOf(after.map(any -> Cashier.TAG), Optional.of(asset)));
     }
 
     /** Often the first asset, and rarely one that nobody defines. */

@@ -77,6 +77,13 @@ final class LedgerStep {
         return request.assetName();
     }
 
+    /** A lookup by number shows only the asset that it names, unless it asks for any. */
+    void requireSelected(Asset.Named<?> lookup, String found) {
+        if (!lookup.assetName().equals(Asset.ANY)) {
+            require(asset(lookup).equals(found), LedgerStatus.ASSETS_DIFFER);
+        }
+    }
+
     /** Returns a value without which the rule cannot go on. */
     <T> T requirePresent(@Nullable T value, Enum<?> reason) {
         if (value == null) {

@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.util.text.DurationText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
@@ -80,7 +81,7 @@ record LedgerView(BatchExecutor state) {
 
     /** The payments of all assets, with their references. */
     List<Hop> hopsAfter(long payment) {
-        return state.service(LedgerService.class).hopsAfter(payment);
+        return state.service(LedgerService.class).hopsAfter(payment, Asset.ANY);
     }
 
     long storedBytes() {
@@ -88,7 +89,7 @@ record LedgerView(BatchExecutor state) {
     }
 
     boolean keeps(long payment) {
-        return ask(new PaymentOf(payment)).isDone();
+        return ask(new PaymentOf(payment).in(Asset.ANY)).isDone();
     }
 
     Instant now() {

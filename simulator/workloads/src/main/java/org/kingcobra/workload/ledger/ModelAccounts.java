@@ -17,8 +17,12 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.mac.Asset;
+import org.kingcobra.mac.LedgerEvents.AssetReceived;
+import org.kingcobra.mac.LedgerEvents.AssetSent;
 import org.kingcobra.mac.LedgerEvents.Posted;
+import org.kingcobra.mac.LedgerEvents.PostedInAnyAsset;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerEvents.Sent;
 import org.kingcobra.mac.LedgerQueries;
@@ -27,6 +31,8 @@ import org.kingcobra.mac.LedgerQueries.AssetsOf;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.FreezesOf;
+import org.kingcobra.mac.LedgerQueries.FrozenAccount;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
@@ -52,9 +58,9 @@ final class ModelAccounts {
     /** The accounts whose money the current operation has moved. */
     final Set<ModelAccount> touched = new TreeSet<>();
     /** The events that the ledger has published, and that no rule has explained yet. */
-    final ArrayDeque<Posted> announced = new ArrayDeque<>();
+    final ArrayDeque<PostedInAnyAsset> announced = new ArrayDeque<>();
     /** One event for each line of a statement, oldest first. */
-    final List<Posted> events = new ArrayList<>();
+    final List<PostedInAnyAsset> events = new ArrayList<>();
 
     private final ModelAssets assets;
     private final ModelRetention retention;
@@ -156,9 +162,14 @@ final class ModelAccounts {
         expect(
                 "the payment",
                 Optional.of(payment),
-                Optional.ofNullable(announced.peek()).map(Posted::payment));
+                Optional.ofNullable(announced.peek()).map(PostedInAnyAsset::payment));
         check(payments.ceilingKey(number) == null, "the number of %s does not ascend", payment);
         if (kind == Kind.MINTED) {
+            // A total that would overflow forgets the retired value.
+            if (amount > Long.MAX_VALUE - minted.getOrDefault(from.asset(), 0L)) {
+                minted.merge(from.asset(), -retired.getOrDefault(from.asset(), 0L), Long::sum);
+                retired.remove(from.asset());
+            }
             minted.merge(from.asset(), amount, Long::sum);
         } else {
             add(from, -amount, 0);
@@ -188,14 +199,20 @@ final class ModelAccounts {
     private void addLine(ModelAccount key, Payment payment) {
         long line = linesOf(key).size() + 1L;
         linesOf(key).add(new StatementLine(line, payment, total(key)));
-        Posted event = payment.kind() != Kind.RETIRED && key.holder().equals(payment.to())
-                ? new Received(payment, line, total(key))
-                : new Sent(payment, line, total(key));
+        boolean isReceived = payment.kind() != Kind.RETIRED && key.holder().equals(payment.to());
+        PostedInAnyAsset event;
+        if (key.asset().equals(Asset.FIRST)) {
+            event = isReceived ? new Received(payment, line, total(key)) : new Sent(payment, line, total(key));
+        } else {
+            event = isReceived
+                    ? new AssetReceived(payment, line, total(key))
+                    : new AssetSent(payment, line, total(key));
+        }
         expect("the event of a line", Optional.of(event), Optional.ofNullable(announced.poll()));
         events.add(event);
     }
 
-    static String topicOf(Posted event) {
+    static String topicOf(PostedInAnyAsset event) {
         return NamedRequest.topic(
                 event.getClass(),
                 Posted.subject(event.account(), event.payment().asset()));
@@ -274,7 +291,19 @@ final class ModelAccounts {
     Payment payment(PaymentOf query, LedgerStep step) {
         Payment payment = step.requirePresent(retention.kept.get(query.number()), LedgerStatus.PAYMENT_UNKNOWN);
         step.require(step.reader.sees(payment), CoreStatus.NOT_A_READER);
+        step.requireSelected(query, payment.asset());
         return step.reader.view(payment);
+    }
+
+    List<FrozenAccount> freezes(FreezesOf query, LedgerStep step) {
+        String asset = assets.requireAuditor(query, step);
+        Optional<ClientId> after = query.after().map(ClientKey::asId);
+        return freezers.entrySet().stream()
+                .filter(entry -> entry.getKey().asset().equals(asset))
+                .map(entry -> new FrozenAccount(entry.getKey().holder(), entry.getValue()))
+                .filter(frozen -> after.isEmpty() || frozen.holder().compareTo(after.get()) > 0)
+                .limit(LedgerQueries.PAGE_PAYMENTS)
+                .toList();
     }
 
     PaymentPage recent(RecentPayments query, LedgerStep step) {

@@ -14,6 +14,7 @@ import org.kingcobra.mac.LedgerCommands.ChangeAsset;
 import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.GrantsOf;
 import org.kingcobra.mac.LedgerQueries.ListAssets;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
@@ -123,5 +124,24 @@ final class ModelAssets {
         return defined.tailMap(query.after().orElse(""), false).values().stream()
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .toList();
+    }
+
+    /** The issuer, a service and the single owner read an asset's freezes and grants. The parties do if they issue it together. */
+    String requireAuditor(Asset.Named<?> query, LedgerStep step) {
+        Asset asset = require(query.assetName(), step);
+        ModelReader.Role role = step.reader.role();
+        step.require(
+                step.isOfService
+                        || isIssuer(step.client, asset.name())
+                        || role == ModelReader.Role.OWNER
+                        || (role == ModelReader.Role.PARTY && asset.issuer().equals(ClientId.AUTHORITY)),
+                CoreStatus.NOT_A_READER);
+        return asset.name();
+    }
+
+    List<Integer> grants(GrantsOf query, LedgerStep step) {
+        return granted.contains(requireAuditor(query, step)) && query.after().orElse(0) < Cashier.TAG
+                ? List.of(Cashier.TAG)
+                : List.of();
     }
 }

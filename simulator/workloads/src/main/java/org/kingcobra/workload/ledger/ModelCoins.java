@@ -13,9 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
@@ -40,6 +42,8 @@ final class ModelCoins {
     private static final int COINS_PER_QUERY = 128;
 
     final Map<CoinId, CoinState> living = new TreeMap<>();
+    /** The numbers of the payments whose coins the payer itself has named. */
+    final Set<Long> namedByPayer = new TreeSet<>();
 
     private final ModelAccounts accounts;
     /** The expected states of the coins that the current operation names. */
@@ -87,7 +91,7 @@ final class ModelCoins {
     List<CoinState> holders(HoldersOf query, LedgerStep step) {
         for (CoinId id : query.coins()) {
             step.require(id.serial() <= lastSerial, LedgerStatus.COIN_UNKNOWN);
-            accountOf(id).ifPresent(step::requireVisible);
+            accountOf(id).map(step::requireVisible).ifPresent(account -> step.requireSelected(query, account.asset()));
         }
         return query.coins().stream().map(this::state).toList();
     }
@@ -161,6 +165,9 @@ final class ModelCoins {
         List<Payment> payments = new ArrayList<>();
         amounts.forEach((to, amount) ->
                 payments.add(accounts.pay(kind, to.of(payer), new Money.Pay(to.holder(), amount), step)));
+        if (kind == Kind.SENT) {
+            payments.forEach(payment -> namedByPayer.add(payment.number()));
+        }
         return payments;
     }
 
@@ -177,12 +184,14 @@ final class ModelCoins {
 
     void follow(LedgerView ledger) {
         List<CoinId> ids = new ArrayList<>(living.keySet());
-        while (ledger.ask(new HoldersOf(List.of(new CoinId(nextSerial())))).isDone()) {
+        while (ledger.ask(new HoldersOf(List.of(new CoinId(nextSerial()))).in(Asset.ANY))
+                .isDone()) {
             ids.add(new CoinId(++lastSerial));
         }
         Map<CoinId, CoinState> next = new TreeMap<>();
         for (List<CoinId> some : Lists.partition(ids, COINS_PER_QUERY)) {
-            Iterator<CoinState> states = ledger.read(new HoldersOf(some)).iterator();
+            Iterator<CoinState> states =
+                    ledger.read(new HoldersOf(some).in(Asset.ANY)).iterator();
             some.forEach(id -> next.put(id, states.next()));
         }
         next.forEach((id, now) -> InvariantViolationException.unless(

@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.JointTransaction;
@@ -22,12 +24,15 @@ import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
+import org.kingcobra.mac.LedgerEvents.AssetDoubleSpendAttempted;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Payment.Kind;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
+import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.workload.consortium.InvariantViolationException;
 
 /** The rules of signed documents: payment slips and joint transactions. */
 final class ModelContracts {
@@ -40,7 +45,7 @@ final class ModelContracts {
         this.model = model;
     }
 
-    /** Only a payer that has itself signed the coin away is accused. A merge, or a payment by a service or an issuer, accuses nobody. */
+    /** Only a payer that has itself named the coin is accused. A coin that the ledger, a service or an issuer has chosen accuses nobody. */
     Redeemed redeem(Redeem redeem, LedgerStep step) {
         PaymentSlip slip = redeem.slip();
         Spend spend = slip.spend();
@@ -52,21 +57,33 @@ final class ModelContracts {
         step.require(step.nowMicros < slip.deadlineMicros(), LedgerStatus.DEADLINE_PASSED);
         Optional<Hop> spent = model.trails
                 .hopThatTook(spend)
-                .filter(hop -> model.payments.signsAway(hop, spend.coin())
+                .filter(hop -> model.coins.namedByPayer.contains(hop.payment().number())
                         && hop.payment().from().equals(slip.signer().asId())
                         && model.retention.keeps(hop.payment()));
+        InvariantViolationException.unless(
+                spent.isPresent()
+                        || NamedRequest.answer(redeem, step.reply)
+                                .value()
+                                .map(Redeemed::isPaid)
+                                .orElse(true),
+                InvariantId.NO_FALSE_ACCUSATION,
+                "%s is accused of spending %s twice, and has named it in no other payment",
+                payer.holder(),
+                spend.coin());
         if (spent.isPresent()) {
             DoubleSpend evidence = new DoubleSpend(slip, spent.get());
             Payment other = spent.get().payment();
-            step.require(
-                    !other.to().equals(step.client) || spent.get().change().isPresent(),
-                    LedgerStatus.ALREADY_TRANSFERRED);
+            step.require(other.asset().equals(payer.asset()), LedgerStatus.ASSETS_DIFFER);
+            step.require(!other.to().equals(step.client), LedgerStatus.ALREADY_TRANSFERRED);
             step.accept();
             expect(
                     "the flaw of the evidence",
                     "",
                     evidence.reasonAgainst(setup.group(), slip.signer().asId()));
-            model.notices.add(Cashier.Overheard.of(new DoubleSpendAttempted(evidence)));
+            model.notices.add(Cashier.Overheard.of(
+                    other.asset().equals(Asset.FIRST)
+                            ? new DoubleSpendAttempted(evidence)
+                            : new AssetDoubleSpendAttempted(evidence)));
             return new Redeemed.DoubleSpent(evidence);
         }
         step.requirePayee(spend.receiver());

@@ -13,12 +13,14 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
+import org.kingcobra.mac.LedgerEvents.AssetEscrowReleased;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.EscrowPage;
@@ -32,7 +34,7 @@ import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Payment.Kind;
 import org.kingcobra.workload.ledger.ModelPayments.Debit;
 
-/** The rules of escrows. Only the opening of an escrow may be refused for lack of storage, or for a blocked account. */
+/** The rules of escrows. Only an opening may be refused for lack of storage. A blocked client neither opens nor releases its own. */
 final class ModelEscrows {
     final Map<EscrowId, Escrow> open = new TreeMap<>();
     final List<EscrowId> everOpened = new ArrayList<>();
@@ -102,11 +104,17 @@ final class ModelEscrows {
         Escrow escrow = requireOpen(id, step);
         step.require(id.issuer() != Ledger.TAG || step.client.equals(escrow.payer), LedgerStatus.NOT_THE_PAYER);
         step.require(!hasExpired(id, escrow, step), LedgerStatus.DEADLINE_PASSED);
+        if (id.issuer() == Ledger.TAG) {
+            accounts.requireUnblocked(escrow.account(), escrow.left, Optional.empty(), step);
+        }
         step.accept();
         close(id);
         if (id.issuer() == Ledger.TAG) {
+            String asset = escrow.terms.assetName();
             notices.add(Cashier.Overheard.of(
-                    new EscrowReleased(id, escrow.payer, escrow.payee(), escrow.left, escrow.terms.assetName())));
+                    asset.equals(Asset.FIRST)
+                            ? new EscrowReleased(id, escrow.payer, escrow.payee(), escrow.left, asset)
+                            : new AssetEscrowReleased(id, escrow.payer, escrow.payee(), escrow.left, asset)));
         }
         return accounts.pay(
                         Kind.PAID,

@@ -8,9 +8,7 @@ import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
@@ -18,7 +16,6 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MakeCoin;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -41,8 +38,6 @@ final class ModelPayments {
     private final ModelAssets assets;
     private final ModelAccounts accounts;
     private final ModelCoins coins;
-    /** The payer's free value after each payment by amount that it has signed, by the payment's number. */
-    private final Map<Long, Long> keptValues = new TreeMap<>();
 
     /** @param taker the issuer or service that takes the money by its own right */
     record Debit(ModelAccount account, Optional<ClientId> taker) {
@@ -70,7 +65,7 @@ final class ModelPayments {
         step.require(mint.firstSerial() == 0 || mint.firstSerial() >= first, LedgerStatus.SERIAL_ALREADY_MINTED);
         step.require(mint.firstSerial() <= first, LedgerStatus.SERIAL_NOT_NEXT);
         step.require(amount <= supply.cap() - supply.held() - supply.escrowed(), LedgerStatus.SUPPLY_CAP_EXCEEDED);
-        step.require(amount <= Long.MAX_VALUE - supply.minted(), LedgerStatus.SUPPLY_CAP_EXCEEDED);
+
         step.require(
                 !asset.name().equals(Asset.FIRST) || provesWork(mint, supply.minted()), LedgerStatus.WORK_NOT_PROVED);
         step.requirePayee(mint.receiver());
@@ -143,24 +138,13 @@ final class ModelPayments {
             step.requirePayee(pay.to());
             step.takesStorage(setup);
         }
-        Payment payment = accounts.pay(debit.taker.isPresent() ? Kind.PAID : step.kind(), debit.account, pay, step);
-        keptValues.put(payment.number(), accounts.balance(debit.account).value());
-        return payment;
+        return accounts.pay(debit.taker.isPresent() ? Kind.PAID : step.kind(), debit.account, pay, step);
     }
 
     private void requirePayable(Debit debit, Money.Pay pay, LedgerStep step) {
         accounts.requireFunds(debit.account, pay.amount(), step);
         long fall = pay.to().equals(debit.account.holder()) ? 0 : pay.amount();
         accounts.requireUnblocked(debit.account, fall, debit.taker, step);
-    }
-
-    /** The ledger chooses the coins of a payment by amount. That accuses only a payer that has kept less than the coin was worth. */
-    boolean signsAway(Hop hop, CoinId coin) {
-        long kept = keptValues.getOrDefault(hop.payment().number(), 0L);
-        return hop.payment().kind() == Kind.SENT
-                && hop.sources().stream()
-                        .map(Hop.Source::coin)
-                        .anyMatch(taken -> taken.id().equals(coin) && taken.value() > kept);
     }
 
     Payment payOut(Money.Payout out, LedgerStep step) {
@@ -171,8 +155,19 @@ final class ModelPayments {
         return accounts.pay(Kind.PAID, own, pay, step);
     }
 
-    /** One transfer may move coins of several assets. */
+    /** A client's transfer may move coins of several assets. */
     List<Payment> transfer(Transfer transfer, LedgerStep step) {
+        requireFirstFromService(Lists.transform(transfer.spends(), Spend::coin), step);
+        return move(transfer, step);
+    }
+
+    private void requireFirstFromService(List<CoinId> ids, LedgerStep step) {
+        ids.forEach(id -> step.require(
+                !step.isOfService || coins.state(id).asset().orElse(Asset.FIRST).equals(Asset.FIRST),
+                LedgerStatus.ASSETS_DIFFER));
+    }
+
+    private List<Payment> move(Transfer transfer, LedgerStep step) {
         coins.requireOwnAndFree(step.client, Lists.transform(transfer.spends(), Spend::coin), step);
         transfer.spends().forEach(spend -> coins.requireCurrent(spend, step));
         coins.requireUnblocked(transfer.spends(), step);
@@ -185,7 +180,7 @@ final class ModelPayments {
         coins.requireFree(step.account(step.client, pay), pay.coins(), step);
         List<Spend> spends =
                 Lists.transform(pay.coins(), id -> new Spend(id, coins.state(id).hop(), pay.payee()));
-        return transfer(new Transfer(spends), step).get(0).amount();
+        return move(new Transfer(spends), step).get(0).amount();
     }
 
     /** The new coin is never merged at once. A frozen holder may make one, because its free value stays. */
@@ -205,6 +200,7 @@ final class ModelPayments {
     }
 
     Payment retire(Retire retire, LedgerStep step) {
+        requireFirstFromService(retire.coins(), step);
         step.takesStorage(setup);
         ModelAccount key = new ModelAccount(
                 step.client,
@@ -214,7 +210,7 @@ final class ModelPayments {
                         .orElse(Asset.FIRST));
         Payment payment = accounts.retire(key, coins.requireFree(key, retire.coins(), step), step);
         step.ledger
-                .read(new HoldersOf(retire.coins()))
+                .read(new HoldersOf(retire.coins()).in(Asset.ANY))
                 .forEach(coin -> expect("a retired coin", CoinCondition.REAPED, coin.condition()));
         return payment;
     }

@@ -191,14 +191,16 @@ final class ModelTrails {
         if (query.fromPayment() == 0) {
             coins.requireLiving(query.coin(), step);
             Optional<ClientId> holder = coins.state(query.coin()).holder();
-            coins.accountOf(query.coin()).ifPresent(step::requireVisible);
+            coins.accountOf(query.coin())
+                    .map(step::requireVisible)
+                    .ifPresent(account -> step.requireSelected(query, account.asset()));
             step.accept();
             Hop head = requireNonNull(newest.get(query.coin()));
             expect("the newest holder", holder, head.receiverOf(query.coin()));
             return head;
         }
-        Hop head = requireNonNull(hops.get(
-                accounts.payment(new PaymentOf(query.fromPayment()), step).number()));
+        Hop head = requireNonNull(hops.get(accounts.payment(new PaymentOf(query.fromPayment(), query.asset()), step)
+                .number()));
         step.require(view(head, step.reader).receiverOf(query.coin()).isPresent(), LedgerStatus.COIN_UNKNOWN);
         step.accept();
         return head;

@@ -52,7 +52,7 @@ public final class CourtWorkload extends ActivityWorkload {
         PaymentActivity paying = new PaymentActivity(role, client, random);
         CourtActivity judging = new CourtActivity(role, client, random);
         TradeActivity trading = new TradeActivity(role, client, random, paying, Optional.of(judging));
-        SlipActivity promising = new SlipActivity(role, client, random, paying);
+        SlipActivity promising = new SlipActivity(role, client, random, paying, /* paysByAmount= */ false);
         return ImmutableList.of(new Activity(role, client, random) {
             @Override
             void go() {

@@ -32,6 +32,7 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Hop;
+import org.kingcobra.mac.LedgerEvents.AssetReceived;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.LookUpAsset;
@@ -251,7 +252,7 @@ final class MarketInvariants implements Check {
 
     private List<Hop> newHops(LedgerService ledger) {
         List<Hop> hops = new ArrayList<>();
-        while (hops.addAll(ledger.hopsAfter(lastPayment))) {
+        while (hops.addAll(ledger.hopsAfter(lastPayment, Asset.ANY))) {
             lastPayment = hops.get(hops.size() - 1).payment().number();
         }
         return hops;
@@ -276,7 +277,10 @@ final class MarketInvariants implements Check {
     private void hear(BatchOutcome.Answer leaf) {
         MarketModel model = known.model();
         eventIn(leaf, Verdict.class).ifPresent(model.court::heard);
-        eventIn(leaf, Received.class).ifPresent(model::heard);
+        eventIn(leaf, Received.class)
+                .map(Received::payment)
+                .or(() -> eventIn(leaf, AssetReceived.class).map(AssetReceived::payment))
+                .ifPresent(model::heard);
         eventIn(leaf, MarketEvents.TopicMessage.class)
                 .or(() -> eventIn(leaf, MarketEvents.TypedMessage.class).map(MarketEvents.TypedMessage::message))
                 .ifPresent(message -> model.topic.heard(leaf.topic().orElseThrow(), message));

@@ -32,9 +32,9 @@ import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerCommands.Transfer;
-import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.market.MarketCommands.ReplyToRequest;
 import org.kingcobra.market.MarketEvents;
@@ -306,9 +306,9 @@ final class MarketModel implements Model {
     }
 
     /** {@link CourtModel} checks how much the court takes. */
-    void heard(Received event) {
-        if (event.payment().to().equals(Money.account(Court.TAG))) {
-            payersByAmount.add(event.payment().from());
+    void heard(Payment payment) {
+        if (payment.to().equals(Money.account(Court.TAG))) {
+            payersByAmount.add(payment.from());
         }
     }
 

@@ -48,7 +48,7 @@ public final class MarketWorkload extends ActivityWorkload {
         return new MarketSession(setting, tally, MarketWorkload::activities);
     }
 
-    /** In half of the groups the goods have a dispute window. */
+    /** In half of the groups the goods have a dispute window. In a quarter, payers with open slips also pay by amount. */
     private static ImmutableList<Activity> activities(Role role, Client client, RandomStream random) {
         PaymentActivity paying = new PaymentActivity(role, client, random);
         CourtActivity judging = new CourtActivity(role, client, random);
@@ -59,7 +59,12 @@ public final class MarketWorkload extends ActivityWorkload {
         return ImmutableList.of(
                 paying,
                 paying,
-                new SlipActivity(role, client, random, paying),
+                new SlipActivity(
+                        role,
+                        client,
+                        random,
+                        paying,
+                        /* paysByAmount= */ role.group().bytes().byteAt(5) % 4 == 0),
                 trading,
                 trading,
                 new QueueActivity(role, client, random),

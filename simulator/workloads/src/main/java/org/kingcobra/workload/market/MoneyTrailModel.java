@@ -18,6 +18,7 @@ import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.MoneyTrail.End;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Verdict;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
@@ -143,7 +144,8 @@ final class MoneyTrailModel {
             next = source.map(Hop.Source::payment);
             coin = source.map(earlier -> earlier.coin().id()).orElse(coin);
         }
-        if (trail.end() == End.MISSING && next.flatMap(ledger::hop).isPresent()) {
+        if (trail.end() == End.MISSING
+                && next.flatMap(payment -> ledger.hop(payment, Asset.ANY)).isPresent()) {
             wrong.accept("case " + number + " calls a hop missing that the ledger has: " + next);
         }
         tally.count(trail.end() == End.MISSING ? Kind.MISSING_HOPS : Kind.TRAILS);

@@ -118,6 +118,14 @@ final class PaymentActivity extends Activity {
         role.expect(role.outbox().send(client, payment.transfer()));
     }
 
+    /** Pays its whole balance to itself, by amount. The ledger then takes each promised coin, which must accuse nobody. */
+    void sweep() {
+        role.expect(ledger.balance(role.id())
+                .thenAccept(answer -> answer.value()
+                        .filter(balance -> balance > 0)
+                        .ifPresent(balance -> send(new Money.Pay(role.id(), balance).in(role.asset())))));
+    }
+
     private void hold() {
         ClientId payee = receiver();
         long deadline = role.calendar().readingAfter(1 + random.below(READINGS_MAX));

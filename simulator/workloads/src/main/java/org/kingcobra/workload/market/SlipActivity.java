@@ -14,6 +14,7 @@ import org.kingcobra.workload.market.Participant.Role;
  * Payment slips. Each step is separate, so that payer and receiver can crash between any two. A coin is made, and
  * the slip is signed, handed over and redeemed, perhaps late or twice. A cheat promises one coin
  * to everybody. It often spends that coin at once, because a coin that its next fee takes would prove nothing.
+ * In some runs, an honest payer pays by amount while its slip is open.
  */
 final class SlipActivity extends Activity {
     private static final int READINGS_MAX = 4;
@@ -23,13 +24,15 @@ final class SlipActivity extends Activity {
 
     private final MacClient ledger;
     private final PaymentActivity paying;
+    private final boolean paysByAmount;
     private final ArrayDeque<MacCoin> made = new ArrayDeque<>();
     private final ArrayDeque<PaymentSlip> signed = new ArrayDeque<>();
 
-    SlipActivity(Role role, Client client, RandomStream random, PaymentActivity paying) {
+    SlipActivity(Role role, Client client, RandomStream random, PaymentActivity paying, boolean paysByAmount) {
         super(role, client, random);
         this.ledger = new MacClient(client).in(role.asset());
         this.paying = paying;
+        this.paysByAmount = paysByAmount;
     }
 
     @Override
@@ -39,6 +42,9 @@ final class SlipActivity extends Activity {
             handOver(signed.remove());
         } else if (!made.isEmpty()) {
             signed.add(sign(made.remove()));
+            if (paysByAmount) {
+                paying.sweep();
+            }
         } else if (!received.isEmpty() && random.below(2) == 0) {
             bring(received.remove());
         } else if (role.isCheat()) {

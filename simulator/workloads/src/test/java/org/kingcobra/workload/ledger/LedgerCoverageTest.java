@@ -33,6 +33,8 @@ class LedgerCoverageTest {
                 .filter(Query.class::isAssignableFrom)
                 .forEach(type -> Stream.of(ModelReader.Role.values())
                         .forEach(role -> missing.add(type.getSimpleName() + " by " + role)));
+        // A client that issues nothing is always refused these.
+        missing.removeAll(Set.of("FreezesOf by CLIENT", "GrantsOf by CLIENT"));
         for (long seed = 0; seed < SCHEDULES_MAX && !missing.isEmpty(); seed++) {
             Observed workload = new Observed(new LedgerWorkload(), new ArrayList<>());
             SimReport report = Simulation.run(Simulation.generate(seed, 4, workload.ledger), workload);
