@@ -32,6 +32,7 @@ import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.http.internal.AccessToken;
 import org.kingcobra.http.internal.GatewayApi;
 import org.kingcobra.http.internal.HttpApi;
 import org.kingcobra.http.internal.HttpListener;
@@ -54,14 +55,16 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>By default, the gateway signs all requests with the key of one {@link Client}, so every HTTP caller acts as that
- * client. It therefore requires TLS and a bearer token unless it listens on a loopback address. In
+ * client. It therefore requires a bearer token, and also TLS unless it listens on a loopback address. In
  * {@linkplain Builder#relay relay mode}, callers sign their own requests instead.
+ *
+ * <p>Each command needs the header {@code Idempotency-Key}, so the group must mount the
+ * {@link org.kingcobra.bft.idempotency.IdempotencyService}.
  *
  * <p>A running gateway is thread-safe.
  */
 @API(status = API.Status.STABLE)
 public final class HttpGateway implements AutoCloseable {
-    private static final int TOKEN_CHARACTERS_MIN = 16;
     private static final HttpListener.Limits LIMITS = new HttpListener.Limits(
             /* connections= */ 768, /* calls= */ 256, /* streams= */ 256, Duration.ofMinutes(1));
 
@@ -140,7 +143,7 @@ public final class HttpGateway implements AutoCloseable {
     public static final class Builder {
         private final String host;
         private final InetSocketAddress address;
-        private Optional<String> token = Optional.empty();
+        private Optional<AccessToken> token = Optional.empty();
         private Optional<ReloadingTls<?>> tls = Optional.empty();
         private Optional<GroupConfig> group = Optional.empty();
         private List<String> services = List.of();
@@ -158,19 +161,15 @@ public final class HttpGateway implements AutoCloseable {
         }
 
         /**
-         * Requires callers to authenticate with the header {@code Authorization: Bearer TOKEN}. By default, there is no
-         * token.
+         * Sets the token that callers must send in the header {@code Authorization: Bearer TOKEN}. Every gateway except
+         * a {@linkplain #relay relay} requires one.
          *
          * @param secret the token: at least 16 printable ASCII characters, without spaces
          * @return this builder
          * @throws IllegalArgumentException if the token is too short, or contains other characters
          */
         public Builder token(String secret) {
-            checkArgument(
-                    secret.matches("[!-~]{" + TOKEN_CHARACTERS_MIN + ",}"),
-                    "the token is too weak or has spaces: choose at least %s printable ASCII characters",
-                    TOKEN_CHARACTERS_MIN);
-            token = Optional.of(secret);
+            token = Optional.of(new AccessToken(secret));
             return this;
         }
 
@@ -291,9 +290,8 @@ public final class HttpGateway implements AutoCloseable {
          * Checks that the options do not expose the gateway to untrusted callers. {@link #start} runs the same check,
          * but this method can fail early, before a client exists.
          *
-         * <p>A gateway on a non-loopback address requires TLS and a bearer token. A relay, which only forwards requests
-         * that callers have signed, requires only TLS there. On any address, a relay must have no token, and must not
-         * disable commands.
+         * <p>A gateway requires a bearer token, and on a non-loopback address also TLS. A relay, which only forwards
+         * requests that callers have signed, must have no token, and must not disable commands.
          *
          * @return this builder
          * @throws IllegalArgumentException if the options violate these rules
@@ -311,10 +309,14 @@ public final class HttpGateway implements AutoCloseable {
                 return this;
             }
             checkArgument(
-                    address.getAddress().isLoopbackAddress() || (tls.isPresent() && token.isPresent()),
+                    address.getAddress().isLoopbackAddress() || tls.isPresent(),
                     "anybody who reaches %s could use the gateway's key: listen on 127.0.0.1, or"
                             + " configure TLS and a token",
                     HostAndPort.fromParts(host, address.getPort()));
+            checkArgument(
+                    token.isPresent(),
+                    "the gateway has no token, so every user of this machine could use its key: add token(secret) to"
+                            + " the builder, and let callers send 'Authorization: Bearer SECRET'");
             return this;
         }
 
@@ -345,7 +347,7 @@ public final class HttpGateway implements AutoCloseable {
             Map<String, ClientId> names = group.isPresent() ? group.get().keys().names() : Map.of();
             GatewayApi api = isRelay
                     ? new RelayApi(client, named, onClientEnded)
-                    : new HttpApi(client, names, isServed, token, onClientEnded);
+                    : new HttpApi(client, names, isServed, token.orElseThrow(), onClientEnded);
             api.observeWith(observations);
             HttpListener listener = new HttpListener(api, address, tls, LIMITS, log);
             if (!named.isEmpty()) {

@@ -83,7 +83,7 @@ public final class HttpProblem extends Exception {
         return new HttpProblem(HttpResponseStatus.BAD_REQUEST, "INVALID_REQUEST", detail);
     }
 
-    /** The response to a call that has thrown, for the gateway and for the controllers of an application. */
+    /** The response to a call that has thrown in a controller of an application. */
     public static FullHttpResponse responseTo(ClientException failure) {
         if (failure instanceof NoReceiptException answered) {
             return answered.reply().isDone()

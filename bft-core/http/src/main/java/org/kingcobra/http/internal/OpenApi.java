@@ -273,12 +273,8 @@ public final class OpenApi {
             }
         }
         if (entry.kind() == Kind.COMMAND) {
-            operation.put("parameters", List.of(parameter(HttpApi.IDEMPOTENCY_KEY, "header", false, TEXT)));
-            responses.put(
-                    "204",
-                    ImmutableMap.of(
-                            "description",
-                            "The command took effect, but its answer is lost. An Idempotency-Key prevents that."));
+            Map<String, Object> id = describedText("A unique id of the command. A retry sends the same one.");
+            operation.put("parameters", List.of(parameter(HttpApi.IDEMPOTENCY_KEY, "header", true, id)));
         }
         operation.put("responses", responses);
         return operation;

@@ -34,6 +34,7 @@ class CertificateRenewalIT {
         List<String> warnings = new CopyOnWriteArrayList<>();
         try (HttpGateway gateway = HttpGateway.builder("127.0.0.1", 0)
                 .tls(chain, key)
+                .token(FourParties.TOKEN)
                 .log(warnings::add)
                 .start(ServiceHarness.with(Services.mount("empty", service -> service))
                         .client("gateway"))) {

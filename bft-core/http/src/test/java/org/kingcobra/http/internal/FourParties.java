@@ -23,6 +23,7 @@ import org.kingcobra.testing.LoopbackGroup;
 
 /** Four parties whose replicas run {@link Notes} on loopback. Each party's key is the well-known one of its name. */
 final class FourParties implements AutoCloseable {
+    static final String TOKEN = "sixteen-or-more-characters";
 
     private static final List<String> NAMES = List.of("acme", "bank", "cargo", "depot");
 
@@ -64,10 +65,8 @@ final class FourParties implements AutoCloseable {
 
     /** Starts a gateway, and returns its URL. */
     String gateway(Client client, boolean isRelay, String... services) throws IOException {
-        HttpGateway gateway = HttpGateway.builder("127.0.0.1", 0)
-                .relay(isRelay)
-                .services(List.of(services))
-                .start(client);
+        HttpGateway.Builder builder = HttpGateway.builder("127.0.0.1", 0).services(List.of(services));
+        HttpGateway gateway = (isRelay ? builder.relay(true) : builder.token(TOKEN)).start(client);
         closing.push(gateway::close);
         return gateway.url();
     }

@@ -2,6 +2,7 @@ package org.kingcobra.http.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,6 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -47,12 +49,14 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.http.HttpGateway;
 
 /** The HTTP gateway on real sockets, before an embedded group. */
 @Timeout(300)
 class HttpGatewayIT {
     private static final Identity GATEWAY = Identities.wellKnown("gateway");
     private static final String TOKEN = "sixteen-or-more-characters";
+    private static final String LOGIN = "Authorization: Bearer " + TOKEN + "\r\n";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http =
@@ -123,9 +127,9 @@ class HttpGatewayIT {
     }
 
     /** The limit counts for calls, and again for streams. */
-    private void serve(Optional<String> token, int limit, Predicate<ApiSchema.Entry> isServed) throws IOException {
+    private void serve(int limit, Predicate<ApiSchema.Entry> isServed) throws IOException {
         listeners.add(new HttpListener(
-                new HttpApi(client, Map.of(), isServed, token, ended::complete),
+                new HttpApi(client, Map.of(), isServed, new AccessToken(TOKEN), ended::complete),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.empty(),
                 new HttpListener.Limits(2 * limit + 1, limit, limit, Duration.ofMinutes(2)),
@@ -134,16 +138,24 @@ class HttpGatewayIT {
     }
 
     private void serve() throws IOException {
-        serve(Optional.empty(), 16, entry -> true);
+        serve(16, entry -> true);
     }
 
-    private HttpRequest.Builder get(String path) {
+    private HttpRequest.Builder anonymous(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
     }
 
+    private HttpRequest.Builder get(String path) {
+        return anonymous(path).header("Authorization", "Bearer " + TOKEN);
+    }
+
     private HttpRequest.Builder post(String path, String json) {
-        return get(path)
-                .header("Content-Type", "application/json")
+        return withBody(get(path), json)
+                .header("Idempotency-Key", UUID.randomUUID().toString());
+    }
+
+    private static HttpRequest.Builder withBody(HttpRequest.Builder request, String json) {
+        return request.header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
     }
 
@@ -195,17 +207,17 @@ class HttpGatewayIT {
     @Test
     void aRepeatedPostTakesEffectOnceAlsoThroughAnotherGateway() throws Exception {
         serve();
-        assertEquals("200 {'amount':'3'}", outcome(add(3).header("Idempotency-Key", "order-1")));
+        assertEquals("200 {'amount':'3'}", outcome(add(3).setHeader("Idempotency-Key", "order-1")));
         serve();
-        assertEquals("200 {'amount':'3'}", outcome(add(3).header("Idempotency-Key", "\"order-1\"")));
+        assertEquals("200 {'amount':'3'}", outcome(add(3).setHeader("Idempotency-Key", "\"order-1\"")));
         assertEquals(new Shelf.Count(3), RequestIds.call(client, "order-1", new Shelf.Add("tea", 3, Optional.empty())));
-        assertEquals("422 ID_USED_FOR_ANOTHER_REQUEST", outcome(add(4).header("Idempotency-Key", "order-1")));
-        assertEquals("400 INVALID_REQUEST", outcome(add(4).header("Idempotency-Key", "two words")));
+        assertEquals("422 ID_USED_FOR_ANOTHER_REQUEST", outcome(add(4).setHeader("Idempotency-Key", "order-1")));
+        assertEquals("400 INVALID_REQUEST", outcome(add(4).setHeader("Idempotency-Key", "two words")));
         assertEquals("200 {'amount':'3'}", outcome(get("/shelf/CountOf?sku=tea")));
 
         String longText = "x".repeat(100_000);
         HttpRequest.Builder echo =
-                post("/shelf/Echo", "{'text':'" + longText + "'}").header("Idempotency-Key", "echo");
+                post("/shelf/Echo", "{'text':'" + longText + "'}").setHeader("Idempotency-Key", "echo");
         assertEquals("200 '" + longText + "'", outcome(echo));
         assertEquals("200 '" + longText + "'", outcome(echo));
     }
@@ -216,7 +228,7 @@ class HttpGatewayIT {
         for (int amount :
                 List.of(0, -1)) { // The second request reuses the key, and the group records no refusal of it.
             String problem = http.send(
-                            add(amount).header("Idempotency-Key", "a").build(), HttpResponse.BodyHandlers.ofString())
+                            add(amount).setHeader("Idempotency-Key", "a").build(), HttpResponse.BodyHandlers.ofString())
                     .body();
             assertTrue(problem.contains("\"isFinal\":" + (amount == 0)), problem);
         }
@@ -338,9 +350,9 @@ class HttpGatewayIT {
 
     @Test
     void streamsHaveALimitOfTheirOwn() throws Exception {
-        serve(Optional.empty(), 2, entry -> true);
+        serve(2, entry -> true);
         read(open(get("/till/events/Sold")), 3);
-        try (Socket live = send("GET /shelf/%65vents/Added HTTP/1.1\r\nHost: localhost\r\n\r\n")) {
+        try (Socket live = send("GET /shelf/%65vents/Added HTTP/1.1\r\n" + LOGIN + "\r\n")) {
             assertEquals("HTTP/1.1 200", new String(live.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
 
             assertEquals("503 NOT_SENT", outcome(get("/till/events/Sold")));
@@ -350,20 +362,20 @@ class HttpGatewayIT {
             assertEquals("200 {'amount':'3'}", outcome(add(3)));
         }
         Awaitility.await()
-                .until(() -> talk("GET /till/events/Sold?after=x HTTP/1.0\r\nHost: localhost\r\n\r\n")
+                .until(() -> talk("GET /till/events/Sold?after=x HTTP/1.0\r\n" + LOGIN + "\r\n")
                         .startsWith("HTTP/1.1 400"));
     }
 
     @Test
     void aCallBeyondItsLimitGetsAStatusAndLeavesStreamsAndProbesAlone() throws Exception {
-        serve(Optional.empty(), 1, entry -> true);
-        try (Socket slow = send(
-                "POST /shelf/Add HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n")) {
+        serve(1, entry -> true);
+        try (Socket slow =
+                send("POST /shelf/Add HTTP/1.1\r\n" + LOGIN + "Content-Length: 9\r\nExpect: 100-continue\r\n\r\n")) {
             assertEquals("HTTP/1.1 100", new String(slow.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
 
             assertEquals("503 NOT_SENT", outcome(add(3)));
             assertEquals("event: position", open(get("/till/events/Sold")).next());
-            assertEquals("200 live\n", outcome(get("/livez")));
+            assertEquals("200 live\n", outcome(anonymous("/livez")));
         }
     }
 
@@ -375,37 +387,68 @@ class HttpGatewayIT {
 
     @Test
     void theProbesNeedNoTokenAndReadinessFollowsTheQuorum() throws Exception {
-        serve(Optional.of(TOKEN), 16, entry -> true);
+        serve(16, entry -> true);
         awaitReadiness("200.*ready");
         group.crash(2);
         group.crash(3);
         awaitReadiness("503.*no_answer");
-        assertEquals("200 live\n", outcome(get("/livez")));
-        assertEquals("401 WRONG_TOKEN", outcome(post("/readyz", "{}")));
+        assertEquals("200 live\n", outcome(anonymous("/livez")));
+        assertEquals("401 WRONG_TOKEN", outcome(withBody(anonymous("/readyz"), "{}")));
         assertTrue(talk("GET /livez HTTP/1.1\r\nContent-Length: 1\r\n\r\nx").startsWith("HTTP/1.1 413"));
     }
 
     @Test
-    void aWebPageCannotUseAGatewayWithoutAToken() throws Exception {
-        serve();
-        assertEquals(
-                "403 FROM_A_WEB_PAGE", outcome(get("/shelf/CountOf?sku=tea").header("Sec-Fetch-Site", "cross-site")));
-        assertEquals( // A browser may open a WebSocket without Sec-Fetch-Site.
-                "403 FROM_A_WEB_PAGE", outcome(get("/shelf/CountOf?sku=tea").header("Origin", "https://page.example")));
-        assertEquals("415 NOT_JSON", outcome(add(3).setHeader("Content-Type", "text/plain")));
-        assertTrue(talk("GET /openapi.json HTTP/1.1\r\nHost: localhost.example\r\n\r\n")
-                .startsWith("HTTP/1.1 403"));
+    void aGatewayOnLoopbackDoesNotStartWithoutAToken() {
+        IllegalArgumentException refusal = assertThrows(
+                IllegalArgumentException.class,
+                () -> HttpGateway.builder("127.0.0.1", 0).start(client));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("add token(secret)"), refusal::getMessage);
     }
 
     @Test
-    void aTokenIsNeededWhereOneIsSetAndIdleUntrustedClientsGiveWay() throws Exception {
-        serve(Optional.of(TOKEN), 1, entry -> true);
-        assertEquals("401 WRONG_TOKEN", outcome(add(3)));
-        assertEquals("401 WRONG_TOKEN", outcome(add(3).header("Authorization", "Bearer " + TOKEN + "x")));
+    void aCallerWithoutTheTokenReadsNothing() throws Exception {
+        serve();
+        for (String path : List.of("/shelf/CountOf?sku=tea", "/shelf/events/Added", "/openapi.json", "/unknown")) {
+            assertEquals("401 WRONG_TOKEN", outcome(anonymous(path)), path);
+        }
+        assertEquals("415 NOT_JSON", outcome(add(3).setHeader("Content-Type", "text/plain")));
+    }
+
+    @Test
+    void aCommandWithoutAnIdempotencyKeyHasNoEffect() throws Exception {
+        serve();
+        HttpRequest.Builder add = withBody(get("/shelf/Add"), "{'sku':'tea','amount':3}");
+        assertEquals("400 NO_IDEMPOTENCY_KEY", outcome(add));
+        assertEquals("400 NO_IDEMPOTENCY_KEY", outcome(add.header("Accept", HttpApi.RECEIPT)));
+        for (String empty : List.of("", "\"\"")) {
+            assertEquals("400 INVALID_REQUEST", outcome(add(3).setHeader("Idempotency-Key", empty)));
+        }
+        assertEquals("200 {'amount':'0'}", outcome(withBody(get("/shelf/CountOf"), "{'sku':'tea'}")));
+    }
+
+    @Test
+    void aGroupWithoutRequestIdsTakesNoCommandAndTheProblemSaysWhatToMount() throws Exception {
+        try (ReplicaGroup bare = Replicas.embedded(1, Services.mount(Shelf::new));
+                HttpGateway gateway =
+                        HttpGateway.builder("127.0.0.1", 0).token(TOKEN).start(bare.client(GATEWAY))) {
+            port = gateway.port();
+            HttpResponse<String> response = http.send(add(3).build(), HttpResponse.BodyHandlers.ofString());
+
+            assertEquals(501, response.statusCode());
+            assertTrue(response.body().contains("IdempotencyService.mount()"), response::body);
+            assertEquals("200 {'amount':'0'}", outcome(get("/shelf/CountOf?sku=tea")));
+        }
+    }
+
+    @Test
+    void aCommandNeedsTheTokenAndIdleUntrustedClientsGiveWay() throws Exception {
+        serve(1, entry -> true);
+        assertEquals("401 WRONG_TOKEN", outcome(withBody(anonymous("/shelf/Add"), "{'sku':'tea','amount':3}")));
+        assertEquals("401 WRONG_TOKEN", outcome(add(3).setHeader("Authorization", "Bearer " + TOKEN + "x")));
         try (Socket first = send("");
                 Socket second = send("");
                 Socket third = send("")) {
-            assertEquals("200 {'amount':'3'}", outcome(add(3).header("Authorization", "Bearer " + TOKEN)));
+            assertEquals("200 {'amount':'3'}", outcome(add(3)));
             assertEquals(-1, first.getInputStream().read());
             assertTrue(second.isConnected() && third.isConnected());
         }
@@ -415,19 +458,16 @@ class HttpGatewayIT {
     void pipelinedRequestsAreAnsweredInOrder() throws Exception {
         serve();
         String body = "{\"sku\":\"tea\",\"amount\":5}";
-        String answers =
-                talk("POST /shelf/Add HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: "
-                        + body.length() + "\r\n\r\n" + body
-                        + "GET /shelf/CountOf?sku=tea HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+        String answers = talk("POST /shelf/Add HTTP/1.1\r\n" + LOGIN
+                + "Idempotency-Key: a\r\nContent-Type: application/json\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body
+                + "GET /shelf/CountOf?sku=tea HTTP/1.1\r\n" + LOGIN + "Connection: close\r\n\r\n");
         assertTrue(answers.matches("(?s)(HTTP/1.1 200.*\\{\"amount\":\"5\"}){2}"), answers);
     }
 
     @Test
     void theDescriptionListsOnlyTheServedPathsAndNeverTheIdempotencyService() throws Exception {
-        serve(
-                Optional.empty(),
-                16,
-                entry -> !entry.name().equals("Echo") && !entry.service().equals("till"));
+        serve(16, entry -> !entry.name().equals("Echo") && !entry.service().equals("till"));
         JsonNode api = JSON.readTree(http.send(get("/openapi.json").build(), HttpResponse.BodyHandlers.ofString())
                 .body());
         assertEquals(

@@ -45,6 +45,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.http.HttpGateway;
@@ -127,8 +128,10 @@ class OpenApiIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        group = Replicas.embedded(4, Services.mount("shop", OpenApiIT::shop));
-        gateway = HttpGateway.builder("127.0.0.1", 0).start(group.client(Identities.wellKnown("gateway")));
+        group = Replicas.embedded(4, Services.mount("shop", OpenApiIT::shop), IdempotencyService.mount());
+        gateway = HttpGateway.builder("127.0.0.1", 0)
+                .token(FourParties.TOKEN)
+                .start(group.client(Identities.wellKnown("gateway")));
         api = JSON.readTree(send(to("/openapi.json")));
     }
 
@@ -139,7 +142,8 @@ class OpenApiIT {
     }
 
     private static HttpRequest.Builder to(String path) {
-        return HttpRequest.newBuilder(URI.create(gateway.url() + path));
+        return HttpRequest.newBuilder(URI.create(gateway.url() + path))
+                .header("Authorization", "Bearer " + FourParties.TOKEN);
     }
 
     private static String send(HttpRequest.Builder request) throws IOException, InterruptedException {
@@ -149,6 +153,7 @@ class OpenApiIT {
     private static String post(String name, String json) throws IOException, InterruptedException {
         return send(to("/shop/" + name)
                 .header("Content-Type", "application/json")
+                .header("Idempotency-Key", UUID.randomUUID().toString())
                 .POST(HttpRequest.BodyPublishers.ofString(json)));
     }
 
@@ -160,6 +165,15 @@ class OpenApiIT {
         assertEquals(JSON.readTree(json), JSON.readTree(post("Prices", json)));
         assertEquals(List.of(), violations("Prices", "/requestBody" + BODY, json));
         assertNotEquals(List.of(), violations("Prices", "/requestBody" + BODY, "{\"prices\":{\"CHF\":true}}"));
+    }
+
+    @Test
+    void aGeneratedClientMustSendTheTokenAndAnIdempotencyKey() {
+        JsonNode header = api.at("/paths/~1shop~1Pay/post/parameters/0");
+
+        assertEquals("Idempotency-Key", header.path("name").asText());
+        assertTrue(header.path("required").asBoolean());
+        assertEquals("[{\"token\":[]}]", api.path("security").toString());
     }
 
     /** The violations of the schema at this place within a command's description. */

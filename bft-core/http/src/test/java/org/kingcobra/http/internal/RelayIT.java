@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -133,8 +134,13 @@ class RelayIT {
                 .join();
     }
 
+    /** Only a gateway that signs needs the token. */
+    private static HttpRequest.Builder withToken(URI url) {
+        return HttpRequest.newBuilder(url).header("Authorization", "Bearer " + FourParties.TOKEN);
+    }
+
     private HttpResponse<byte[]> get(String url) {
-        return send(HttpRequest.newBuilder(URI.create(url)));
+        return send(withToken(URI.create(url)));
     }
 
     private HttpResponse<byte[]> post(String gateway, ByteString envelope) {
@@ -143,7 +149,8 @@ class RelayIT {
     }
 
     private HttpResponse<byte[]> postJson(String url, Map<String, Object> fields) {
-        return send(HttpRequest.newBuilder(URI.create(url))
+        return send(withToken(URI.create(url))
+                .header("Idempotency-Key", UUID.randomUUID().toString())
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(JsonText.of(fields).toStringUtf8())));
     }
@@ -245,7 +252,7 @@ class RelayIT {
                 topic(NamedRequest.topic(Notes.Whispered.class, old.id().toHex()));
         ByteString heldBack = signed(old, whispers);
         HttpResponse<Stream<String>> open = http.sendAsync(
-                        HttpRequest.newBuilder(URI.create(stream)).build(), HttpResponse.BodyHandlers.ofLines())
+                        withToken(URI.create(stream)).build(), HttpResponse.BodyHandlers.ofLines())
                 .join();
         assertEquals(200, open.statusCode());
 
@@ -268,15 +275,16 @@ class RelayIT {
         group.connect(old).call(ReplaceKey.signedBy(next, carrier.groupId(), old.id()));
         group.config.keys().saveName("ada", next.id());
 
-        try (HttpGateway gateway =
-                HttpGateway.builder("127.0.0.1", 0).group(group.config).start(group.connect(next))) {
+        try (HttpGateway gateway = HttpGateway.builder("127.0.0.1", 0)
+                .token(FourParties.TOKEN)
+                .group(group.config)
+                .start(group.connect(next))) {
             assertResponse(200, "true", get(gateway.url() + "/notes/MayView?client=ada"));
 
             assertTrue(
                     relayed(signed(next, command(new Notes.Whisper("hello")))).isDone());
             URI echoes = URI.create(gateway.url() + "/notes/events/Whispered?key=ada:echo&after=oldest");
-            try (Stream<String> lines = http.sendAsync(
-                            HttpRequest.newBuilder(echoes).build(), HttpResponse.BodyHandlers.ofLines())
+            try (Stream<String> lines = http.sendAsync(withToken(echoes).build(), HttpResponse.BodyHandlers.ofLines())
                     .join()
                     .body()) {
                 assertEquals(
@@ -309,12 +317,15 @@ class RelayIT {
         Identity key = group.keyOf("depot");
         ByteString theft =
                 NamedRequest.payloadOf(ReplaceKey.signedBy(Identities.generate(), carrier.groupId(), key.id()));
+        Client signer = group.connect(key);
 
+        assertEquals("NOT_THE_AUTHORITY", signer.call(new Notes.Wrap(theft, hasId)));
+        // Over HTTP, the command has a request id already.
         assertResponse(
-                200,
-                "NOT_THE_AUTHORITY",
+                hasId ? 409 : 200,
+                hasId ? "NESTED_ID" : "NOT_THE_AUTHORITY",
                 postJson(
-                        group.gateway(group.connect(key), false) + "/notes/Wrap",
+                        group.gateway(signer, false) + "/notes/Wrap",
                         Map.of("payload", HexFormat.of().formatHex(theft.toByteArray()), "hasId", hasId)));
     }
 
@@ -330,7 +341,9 @@ class RelayIT {
         GroupOptions options =
                 GroupOptions.DEFAULT.withClient(LoopbackGroup.PATIENT).withAuthority(acme.id());
         try (ReplicaGroup embedded = Replicas.embedded(1, options, Notes.mounts());
-                HttpGateway gateway = HttpGateway.builder("127.0.0.1", 0).start(embedded.client(bank))) {
+                HttpGateway gateway = HttpGateway.builder("127.0.0.1", 0)
+                        .token(FourParties.TOKEN)
+                        .start(embedded.client(bank))) {
             String view =
                     gateway.url() + "/notes/MayView?client=" + carrier.key().toHex();
             assertResponse(200, "false", get(view));

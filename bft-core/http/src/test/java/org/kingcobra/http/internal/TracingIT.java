@@ -124,6 +124,7 @@ class TracingIT {
     private int post(HttpGateway gateway, String path, ByteString body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(gateway.url() + path))
                 .header("Content-Type", "application/json")
+                .header("Authorization", "Bearer " + FourParties.TOKEN)
                 .header("Idempotency-Key", "first")
                 .header("traceparent", "00-" + TRACE + "-" + CALLER + "-01")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray()))
@@ -157,8 +158,10 @@ class TracingIT {
 
     @Test
     void theGatewayContinuesTheCallersTrace() throws Exception {
-        try (HttpGateway gateway =
-                HttpGateway.builder("127.0.0.1", 0).observations(registry).start(client)) {
+        try (HttpGateway gateway = HttpGateway.builder("127.0.0.1", 0)
+                .token(FourParties.TOKEN)
+                .observations(registry)
+                .start(client)) {
             assertEquals(200, post(gateway, "/notes/Put", ByteString.copyFromUtf8("{\"box\":\"a\",\"text\":\"b\"}")));
             SpanData call = next("CLIENT notes/Put ok");
             SpanData served = next("SERVER notes/Put ok");
@@ -168,8 +171,10 @@ class TracingIT {
 
             assertEquals(404, post(gateway, "/invented/Path", ByteString.EMPTY));
             next("SERVER (unknown)/(unknown) invalid");
-            for (String broken :
-                    List.of("nonsense\r\n\r\n", "POST /x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n")) {
+            for (String broken : List.of(
+                    "nonsense\r\n\r\n",
+                    "POST /x HTTP/1.1\r\nAuthorization: Bearer " + FourParties.TOKEN
+                            + "\r\nContent-Length: 9\r\n\r\n")) {
                 try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
                     socket.getOutputStream().write(broken.getBytes(StandardCharsets.UTF_8));
                 }
