@@ -4,6 +4,7 @@ set -euo pipefail
 mkdir target/call
 cp client.mts target/call
 cd target/call
+export KINGCOBRA_HTTP_TOKEN=only-for-this-test
 
 start() {
     : >application.log
@@ -24,7 +25,7 @@ expect() {
 }
 
 call() {
-    curl --silent --show-error --noproxy '*' --max-time 120 "$url$1" "${@:2}"
+    curl --silent --show-error --noproxy '*' --max-time 120 -H "Authorization: Bearer $KINGCOBRA_HTTP_TOKEN" "$url$1" "${@:2}"
 }
 
 restock() {

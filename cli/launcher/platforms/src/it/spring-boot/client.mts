@@ -1,9 +1,10 @@
 import createClient from "openapi-fetch";
 import type { paths } from "./inventory.js";
 
-declare const process: { argv: string[] };
+declare const process: { argv: string[]; env: Record<string, string> };
 
-const shop = createClient<paths>({ baseUrl: process.argv[2] });
+const headers = { Authorization: `Bearer ${process.env.KINGCOBRA_HTTP_TOKEN}` };
+const shop = createClient<paths>({ baseUrl: process.argv[2], headers });
 for (const attempt of [1, 2]) {
   const { data } = await shop.POST("/inventory/Reserve", {
     params: { header: { "Idempotency-Key": "order-18" } },

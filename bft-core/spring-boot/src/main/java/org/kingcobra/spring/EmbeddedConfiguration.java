@@ -125,11 +125,12 @@ final class EmbeddedConfiguration {
         GroupOptions options =
                 GroupOptions.DEFAULT.withClient(client).withSettings(ReplicaSettings.engine(properties.engine()));
         String folder = properties.embedded().folder();
-        if (folder == null) {
+        if (folder == null || (folder.isBlank() && properties.embedded().inMemory())) {
             return options;
         } else if (folder.isBlank()) {
             throw new SetupException(
-                    "The property kingcobra.embedded.folder is empty.", "Specify a folder, or remove the property.");
+                    "The property kingcobra.embedded.folder is empty.",
+                    "Specify a folder, or set kingcobra.embedded.in-memory=true.");
         }
         return SetupException.checked(
                 "kingcobra.embedded.folder and kingcobra.engine.durability",
@@ -154,6 +155,7 @@ final class EmbeddedConfiguration {
     ReplicaGroup kingcobraGroup(
             KingCobraProperties properties, GroupOptions options, Identity identity, ObjectProvider<Mount> services) {
         Mount[] mounts = ReplicaSettings.mounts(services, IdempotencyService::mount);
+        checkStorage(options, properties.embedded().inMemory());
         int parties =
                 options.governingKeys().map(Authority::parties).map(Map::size).orElse(0);
         int replicas = Optional.ofNullable(properties.embedded().replicas()).orElse(parties == 0 ? 4 : parties);
@@ -169,9 +171,22 @@ final class EmbeddedConfiguration {
                                 "An embedded group of {} replicas runs in {}",
                                 replicas,
                                 folder.path().toAbsolutePath()),
-                        () -> LOG.warn(
-                                "The embedded group loses its state when the application stops. Set kingcobra.embedded.folder to keep it"));
+                        () -> LOG.info("An embedded group of {} replicas runs in memory", replicas));
         return group;
+    }
+
+    /** It checks the options and not the property, because the application may declare its own. */
+    private static void checkStorage(GroupOptions options, boolean isInMemory) {
+        if (options.folder().isEmpty() && !isInMemory) {
+            throw new SetupException(
+                    "The embedded group has no folder, so it would lose its state when the application stops.",
+                    "Set kingcobra.embedded.folder, or call withFolder if you declare a GroupOptions bean."
+                            + " To discard the state, as in a test, set kingcobra.embedded.in-memory=true.");
+        } else if (options.folder().isPresent() && isInMemory) {
+            throw new SetupException(
+                    "The embedded group has a folder, although kingcobra.embedded.in-memory is true.",
+                    "Remove one of them. A test can override kingcobra.embedded.folder with an empty value.");
+        }
     }
 
     @Bean

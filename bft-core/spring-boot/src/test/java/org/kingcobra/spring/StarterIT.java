@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.ByteArrayOutputStream;
@@ -92,6 +93,7 @@ import org.springframework.web.bind.annotation.RestController;
 class StarterIT {
     private static final Duration LONGEST = Duration.ofMinutes(2);
     private static final String TOKEN = "sixteen-or-more-characters";
+    private static final String HTTP = " kingcobra.http.port=0 kingcobra.http.token=" + TOKEN;
 
     private final List<ConfigurableApplicationContext> started = new ArrayList<>();
     private final Path folder;
@@ -202,6 +204,7 @@ class StarterIT {
                         "spring.main.banner-mode=off",
                         "server.address=127.0.0.1",
                         "spring.lifecycle.timeout-per-shutdown-phase=2m",
+                        "kingcobra.embedded.in-memory=" + !properties.contains("kingcobra.embedded.folder"),
                         "kingcobra.client.timeout=2m",
                         "kingcobra.client.probe-interval=100ms",
                         "management.endpoints.web.exposure.include=health,metrics",
@@ -243,6 +246,7 @@ class StarterIT {
         int port = application.getBean(KingCobraHttpServer.class).port();
         return HttpRequest.newBuilder(URI.create(scheme + "://127.0.0.1:" + port + "/tally/Add"))
                 .header("Content-Type", "application/json")
+                .header("Authorization", "Bearer " + TOKEN)
                 .header("Idempotency-Key", idempotencyKey)
                 .POST(HttpRequest.BodyPublishers.ofString("{\"amount\":1}"));
     }
@@ -283,7 +287,7 @@ class StarterIT {
 
     @Test
     void anEmbeddedGroupHasHttpHealthAndMeters() throws IOException, InterruptedException {
-        ConfigurableApplicationContext application = start("server.port=0 kingcobra.http.port=0", OneService.class);
+        ConfigurableApplicationContext application = start("server.port=0" + HTTP, OneService.class);
         Client client = application.getBean(Client.class);
 
         assertEquals("200 '1'", send(add("http", application, "first")));
@@ -315,7 +319,7 @@ class StarterIT {
 
     @Test
     void aStopLosesNoCommandAndARestartKeepsTheKey() throws IOException, InterruptedException {
-        String properties = "kingcobra.http.port=0 kingcobra.embedded.folder=FOLDER";
+        String properties = "kingcobra.embedded.folder=FOLDER" + HTTP;
         ConfigurableApplicationContext first = start("server.port=0 " + properties, OneService.class, LateCaller.class);
         ClientId key = first.getBean(Client.class).id();
         assertEquals("200 '1'", send(add("http", first, "first")));
@@ -340,8 +344,8 @@ class StarterIT {
     void aClientStartsWhileTheGroupIsDownAndFindsItLater() throws IOException, InterruptedException {
         createGroup();
         String group = "server.port=0 kingcobra.config=FOLDER/group.yaml kingcobra.client.key=shop ";
-        ConfigurableApplicationContext client = start(
-                group + "kingcobra.mode=client kingcobra.http.port=0 kingcobra.client.timeout=2s", NoService.class);
+        ConfigurableApplicationContext client =
+                start(group + "kingcobra.mode=client kingcobra.client.timeout=2s" + HTTP, NoService.class);
         awaitActuator(client, "health/kingcobra", "503 ", "'DOWN'", "replica 0: ");
         assertContains("NOT_SENT", send(add("http", client, "first")));
 
@@ -516,7 +520,7 @@ class StarterIT {
     @ParameterizedTest
     @CsvSource({
         "mode=replica config=group.yaml client.key=shop replica.id=0",
-        "embedded.replicas=1 http.port=0",
+        "embedded.replicas=1 embedded.in-memory=true http.port=0 http.token=" + TOKEN,
     })
     void aFailureEndsAnApplicationThatRunsNothingElse(String properties) throws IOException, InterruptedException {
         createGroup();
@@ -575,8 +579,8 @@ class StarterIT {
                         + TOKEN,
                 OneService.class);
 
-        assertContains("WRONG_TOKEN", send(add("https", application, "first")));
-        assertEquals("200 '1'", send(add("https", application, "first").header("Authorization", "Bearer " + TOKEN)));
+        assertContains("WRONG_TOKEN", send(add("https", application, "first").setHeader("Authorization", "none")));
+        assertEquals("200 '1'", send(add("https", application, "first")));
 
         TlsCredential renewed = TlsCredential.issue(Digest.ZERO, Identities.generate(), Instant.EPOCH, Instant.now());
         application
@@ -603,11 +607,37 @@ class StarterIT {
             kingcobra.embedded.replicas=0                          | kingcobra.embedded
             kingcobra.client.timeout=0s                            | kingcobra.client.timeout is out of range
             kingcobra.http.port=0 kingcobra.http.address=0.0.0.0   | anybody who reaches 0.0.0.0
+            kingcobra.http.port=0                                  | kingcobra.http.token is missing
+            kingcobra.embedded.folder=                             | kingcobra.embedded.folder is empty
+            kingcobra.embedded.folder=FOLDER kingcobra.embedded.in-memory=true | Remove one of them
             kingcobra.http.port=0 kingcobra.http.token=short       | Check kingcobra.http.token.
-            kingcobra.http.port=0 kingcobra.http.ssl-bundle=none   | Check kingcobra.http.ssl-bundle
+            kingcobra.http.port=0 kingcobra.http.address=0.0.0.0 kingcobra.http.token=sixteen-characters | configure TLS
+            kingcobra.http.port=0 kingcobra.http.ssl-bundle=none kingcobra.http.token=sixteen-characters | Check kingcobra.http.ssl-bundle
             """)
     void aBadPropertyIsNamed(String properties, String expected) {
         assertContains(expected, failure(properties, OneService.class));
+    }
+
+    static class OwnOptions {
+        @Bean
+        GroupOptions options() {
+            return GroupOptions.DEFAULT;
+        }
+    }
+
+    @Test
+    void anEmbeddedGroupNeedsAFolderOrTheChoiceOfMemory() {
+        SpringApplicationBuilder defaults = new SpringApplicationBuilder(OneService.class).web(WebApplicationType.NONE);
+        Throwable refusal =
+                Throwables.getRootCause(assertThrows(RuntimeException.class, () -> started.add(defaults.run())));
+        assertContains("kingcobra.embedded.in-memory=true", refusal.toString());
+        assertContains(
+                "call withFolder", failure("kingcobra.embedded.folder=FOLDER", OneService.class, OwnOptions.class));
+
+        ApplicationContext test = start(
+                "kingcobra.embedded.replicas=1 kingcobra.embedded.folder= kingcobra.embedded.in-memory=true",
+                OneService.class);
+        assertEquals(1, test.getBean(Client.class).call(new Tally.Add(1)));
     }
 
     @Test
@@ -619,7 +649,7 @@ class StarterIT {
         assertContains("vault.pub", failure(client + "kingcobra.client.key=vault", NoService.class));
         assertContains(
                 "would act as the authority",
-                failure(client + "kingcobra.client.key=authority kingcobra.http.port=0", NoService.class));
+                failure(client + "kingcobra.client.key=authority" + HTTP, NoService.class));
     }
 
     @Test
