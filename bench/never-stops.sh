@@ -70,6 +70,7 @@ new_key() {
 send() {
     local number=0 reply
     exec 3<>"/dev/tcp/127.0.0.1/$((port + 19))"
+    echo "AUTH $(<token)" >&3
     until [ -e enough ]; do
         number=$((number + 1))
         echo "REQUEST:$1-$number mint 1 alice" >&3
@@ -130,7 +131,7 @@ step_grow() {
 for id in 0 1 2 3; do start $id; done
 for id in 0 1 2 3; do ready $id; done
 govern permit alice
-"$kingcobra" gateway --as authority --allow mint --timeout 15 --listen "127.0.0.1:$((port + 19))" >gateway.out 2>gateway.log &
+"$kingcobra" gateway --as authority --allow mint --token-file token --timeout 15 --listen "127.0.0.1:$((port + 19))" >gateway.out 2>gateway.log &
 await test -s gateway.out
 touch acknowledged
 for sender in $(seq "${SENDERS:-4}"); do

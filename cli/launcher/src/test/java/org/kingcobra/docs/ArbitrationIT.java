@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ import org.kingcobra.testing.LoopbackGroup;
 class ArbitrationIT {
     private static final Pattern STEP = Pattern.compile("(?m)^\\$ kingcobra (.*)\n(.*)|^    kingcobra (.*) &$");
     private static final Pattern CURL =
-            Pattern.compile("(?m)^\\$ curl [^/]*(/[^ ']*)'?(?: -H '(.*?): (.*?)')?(?: --json '(.*)')?\n(.*)");
+            Pattern.compile("(?m)^\\$ curl -H @auth [^/]*(/[^ ']*)'?(?: -H '(.*?): (.*?)')?(?: --json '(.*)')?\n(.*)");
     private static final String GATEWAY = "127.0.0.1:7680";
     private static final String ANY = "...";
 
@@ -114,6 +115,7 @@ class ArbitrationIT {
                 check(step.group(1), step.group(2));
             }
         }
+        assertEquals(4, CURL.matcher(page).results().count());
         CURL.matcher(page).results().forEach(this::checkOverHttp);
         check("client balance alice", "100");
         assertEquals("60\n", run("client balance bob").out());
@@ -148,10 +150,10 @@ class ArbitrationIT {
         gateway = FreeAddresses.hosts(1);
         startProcess("gateway --as alice --http " + GATEWAY);
         String calls = """
-                $ curl host/market/Buy -H 'Idempotency-Key: scan' --json '{"type":{"number":2},"priceMax":10,"text":"%1$s",\
+                $ curl -H @auth host/market/Buy -H 'Idempotency-Key: scan' --json '{"type":{"number":2},"priceMax":10,"text":"%1$s",\
                 "terms":{"sizes":{"orderBytes":262144,"goodsBytes":262144}}}'
                 {"request":...,"state":"OPEN"...
-                $ curl host/market/LookUpTrade --json '{"request":REQUEST}'
+                $ curl -H @auth host/market/LookUpTrade --json '{"request":REQUEST}'
                 {"request":...,"state":"REPLIED",...,"text":"%1$s"}
                 """.formatted(text);
         assertEquals(2, CURL.matcher(calls).results().count());
@@ -175,9 +177,18 @@ class ArbitrationIT {
         return Splitter.on(ANY).splitToStream(expected).map(Pattern::quote).collect(Collectors.joining(".*"));
     }
 
+    private String tokenOfAlice() {
+        Path file = folder.resolve("alice.token");
+        return Awaitility.await("the gateway's token")
+                .atMost(Duration.ofMinutes(1))
+                .ignoreException(NoSuchFileException.class)
+                .until(() -> Files.readString(file).strip(), token -> !token.isEmpty());
+    }
+
     /** Sends what a line of curl does, until a line of the answer is the expected one. */
     private void checkOverHttp(MatchResult curl) {
         HttpRequest.Builder call = HttpRequest.newBuilder(URI.create("http://" + gateway + curl.group(1)));
+        call.header("Authorization", "Bearer " + tokenOfAlice());
         if (curl.group(2) != null) {
             call.header(curl.group(2), curl.group(3));
         }

@@ -64,6 +64,16 @@ final class ConnectionOptions {
         return group.load();
     }
 
+    /** Each key has its own token, so the callers of one gateway cannot use the key of another. */
+    Path tokenFile() throws UsageException {
+        GroupConfig config = config();
+        String name = signer;
+        if (name != null && !GroupFileOptions.checked(() -> config.keys().has(name))) {
+            var unused = identity(config, name); // It explains an unknown name, which must leave no file behind.
+        }
+        return config.keyFolder().resolve((name == null ? "anonymous" : name) + ".token");
+    }
+
     /** Does the work, or throws {@link NotSentException} if the group does not answer within the timeout. */
     int connected(Set<Verb> allowed, Work work) throws UsageException, IOException {
         return connected(

@@ -5,24 +5,22 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.http.HttpGateway;
+import org.kingcobra.http.internal.AccessToken;
 import picocli.CommandLine.Option;
 
 /** Where the gateway serves HTTP, for whom, and which services. */
 final class HttpOptions {
-    private static final String TOKEN = "KINGCOBRA_HTTP_TOKEN";
-
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
             arity = "0..1",
             fallbackValue = "127.0.0.1:7680",
             description = "serve typed services as JSON over HTTP (default address: 127.0.0.1:7680). An address"
-                    + " other than loopback requires TLS, and a bearer token in " + TOKEN)
+                    + " other than loopback requires TLS")
     private @Nullable String listen;
 
     @Option(
@@ -61,7 +59,7 @@ final class HttpOptions {
     }
 
     /** Checks the options before anything starts. It is empty without {@code --http}. */
-    Optional<HttpGateway.Builder> check(Map<String, String> environment) {
+    Optional<HttpGateway.Builder> check(Optional<AccessToken> token) {
         if (listen == null) {
             checkArgument(!isRelay, "--relay requires --http");
             checkArgument(
@@ -77,16 +75,11 @@ final class HttpOptions {
         if (certificate != null && key != null) {
             gateway.tls(certificate, key);
         }
-        try {
-            Optional.ofNullable(environment.get(TOKEN)).ifPresent(gateway::token);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage() + " for " + TOKEN, e);
-        }
+        token.map(AccessToken::secret).ifPresent(gateway::token);
         try {
             return Optional.of(gateway.checkAccess());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    e.getMessage() + (isRelay ? ". See" : " with") + " --tls-cert, --tls-key and " + TOKEN, e);
+            throw new IllegalArgumentException(e.getMessage() + ". See --tls-cert and --tls-key", e);
         }
     }
 }

@@ -22,12 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.kingcobra.cli.client.TextClient.ReplyLine;
 import org.kingcobra.cli.client.TextReply.Kind;
+import org.kingcobra.http.internal.AccessToken;
 
 /**
  * The line protocol over TCP. A connection has one thread and one request at a time, so TCP holds back a fast sender.
- * Every whole line that has arrived is executed, even if its sender has left or the server is closing.
+ * The first line must be {@code AUTH <token>}. Every later whole line that has arrived is executed, even if its sender
+ * has left or the server is closing.
  */
 final class LineServer implements AutoCloseable {
+    private static final String AUTH = "AUTH ";
     private static final int ACCEPT_RETRY_MILLIS = 100;
     private static final int DRAIN_MILLIS = 1_000;
     private static final int POLL_MILLIS = 100;
@@ -36,6 +39,7 @@ final class LineServer implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
 
     private final TextClient client;
+    private final AccessToken token;
     private final ServerSocket listener = new ServerSocket();
     private final int connectionsMax;
     private final Duration timeout;
@@ -49,9 +53,16 @@ final class LineServer implements AutoCloseable {
     private volatile boolean isOutOfTime;
 
     /** Starts to serve. A peer has the timeout for sending each whole line, and for taking each reply. */
-    LineServer(TextClient client, InetSocketAddress address, int connectionsMax, Duration timeout, Consumer<String> log)
+    LineServer(
+            TextClient client,
+            InetSocketAddress address,
+            AccessToken token,
+            int connectionsMax,
+            Duration timeout,
+            Consumer<String> log)
             throws IOException {
         this.client = client;
+        this.token = token;
         this.connectionsMax = connectionsMax;
         this.timeout = timeout;
         this.log = log;
@@ -122,7 +133,9 @@ final class LineServer implements AutoCloseable {
         }
 
         void run() {
-            answerLines();
+            if (authenticate()) {
+                answerLines();
+            }
             if (repliesLost > 0) {
                 log.accept(
                         sender + " did not read its last " + repliesLost + " replies. The last one was: " + lastReply);
@@ -131,7 +144,21 @@ final class LineServer implements AutoCloseable {
             }
         }
 
-        /** Ends at the first line without an id. So a web page cannot put commands in the body of an HTTP request. */
+        /** The right token gets no reply, so each reply belongs to a request. */
+        private boolean authenticate() {
+            ByteString.Output line = ByteString.newOutput();
+            boolean isWhole = readLine(line);
+            String text = line.toByteString().toStringUtf8().strip();
+            if (isWhole && text.startsWith(AUTH) && token.matches(text.substring(AUTH.length()))) {
+                return true;
+            } else if (line.size() > 0 || isWhole) {
+                log.accept(sender + " sent no token or a wrong one, so none of its lines is executed");
+                send(ReplyLine.error("the first line " + AUTH + "<token>, with the gateway's token"));
+            }
+            return false;
+        }
+
+        /** Ends at the first line without an id. */
         private void answerLines() {
             while (!lastReply.startsWith(TextClient.NO_ID) && !isOutOfTime) {
                 ByteString.Output line = ByteString.newOutput();

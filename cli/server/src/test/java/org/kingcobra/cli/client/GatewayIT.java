@@ -61,6 +61,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.http.internal.AccessToken;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
@@ -73,6 +74,8 @@ import picocli.CommandLine;
 class GatewayIT {
     private static final BrokerService BROKER = new BrokerService();
     private static final int WAIT_MILLIS = 120_000;
+    private static final AccessToken TOKEN = new AccessToken("sixteen-or-more-characters");
+    private static final String LOGIN = "AUTH " + TOKEN.secret() + "\r\n";
 
     private static final List<String> SCRIPT = List.of(
             "REQUEST:1 send 1 bob",
@@ -114,6 +117,7 @@ class GatewayIT {
         return new LineServer(
                 client,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                TOKEN,
                 connections,
                 Duration.ofMillis(timeoutMillis),
                 System.err::println);
@@ -125,8 +129,12 @@ class GatewayIT {
         return socket;
     }
 
-    /** Sends the text and closes its output, as {@code nc -N} does. */
     private static List<String> talk(LineServer server, String text) throws IOException {
+        return exchange(server, LOGIN + text);
+    }
+
+    /** Sends the text and closes its output, as {@code nc -N} does. */
+    private static List<String> exchange(LineServer server, String text) throws IOException {
         try (Socket socket = connect(server)) {
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
             socket.shutdownOutput();
@@ -329,11 +337,32 @@ class GatewayIT {
         }
     }
 
+    @Test
+    void aConnectionWithoutTheTokenExecutesAndReadsNothing() throws Exception {
+        try (TextGroup group = new TextGroup();
+                LineServer server = server(group.as("authority"), 16, WAIT_MILLIS)) {
+            String mint = "REQUEST:1 mint 1 bob\n";
+            for (String first : List.of(
+                    "",
+                    "\n",
+                    "AUTH \n",
+                    "AUTH " + TOKEN.secret() + "x\n",
+                    "REQUEST:2 balance bob\n",
+                    "POST / HTTP/1.1\r\n\r\n")) {
+                assertLinesMatch(
+                        List.of("ERROR expected the first line AUTH .*"),
+                        exchange(server, first + mint + LOGIN + mint));
+            }
+            assertEquals("OK 0", group.run("bob", "balance"));
+            assertLinesMatch(List.of("REPLY:1 OK .*"), talk(server, mint));
+        }
+    }
+
     /** Lines that fill several buffers of the gateway. */
     private static byte[] mints(int count) {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(id -> "REQUEST:" + id + " mint 1 bob" + " ".repeat(1_000) + "\n")
-                .collect(Collectors.joining())
+                .collect(Collectors.joining("", LOGIN, ""))
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -362,7 +391,7 @@ class GatewayIT {
             });
             BlockingQueue<String> log = new LinkedBlockingQueue<>();
             InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            try (LineServer server = new LineServer(client, anyPort, 1, Duration.ofMinutes(1), log::add)) {
+            try (LineServer server = new LineServer(client, anyPort, TOKEN, 1, Duration.ofMinutes(1), log::add)) {
                 try (Socket socket = connect(server)) {
                     socket.getOutputStream().write(mints(20));
                     socket.getOutputStream().write("REQUEST:21 mint 1 bob 1".getBytes(StandardCharsets.UTF_8));
@@ -484,7 +513,7 @@ class GatewayIT {
                 Socket silent = connect(hasty)) {
             Socket first = connect(single);
             try (first) {
-                assertLinesMatch(List.of("ERROR all 1 connections .*"), talk(single, ""));
+                assertLinesMatch(List.of("ERROR all 1 connections .*"), exchange(single, ""));
             }
             assertEquals(-1, silent.getInputStream().read());
         }

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
@@ -32,9 +33,15 @@ class GatewayMonitorIT {
             .proxy(HttpClient.Builder.NO_PROXY)
             .build();
 
+    private static HttpRequest.Builder get(Address address, String path) {
+        return HttpRequest.newBuilder(URI.create("http://" + address + path));
+    }
+
     private void await(Address address, String path, String pattern) {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://" + address + path)).build();
+        await(get(address, path).build(), pattern);
+    }
+
+    private void await(HttpRequest request, String pattern) {
         Awaitility.await()
                 .atMost(LoopbackGroup.WAIT)
                 .ignoreExceptionsInstanceOf(IOException.class)
@@ -68,7 +75,14 @@ class GatewayMonitorIT {
             try (LoopbackGroup group = StandardGroup.start(folder, 1, ReplicaOptions.DEFAULT)) {
                 group.awaitReady();
                 await(monitor, "/readyz", "^200 ready");
-                await(api, "/mac/TotalSupply", "^200");
+                await(api, "/mac/TotalSupply", "^401");
+                String token =
+                        Files.readString(folder.resolve("anonymous.token")).strip();
+                await(
+                        get(api, "/mac/TotalSupply")
+                                .header("Authorization", "Bearer " + token)
+                                .build(),
+                        "^200");
                 await(
                         monitor,
                         "/metrics",
