@@ -99,12 +99,7 @@ final class PartySections {
 
     private Html row(OpenProposal open) {
         Proposal proposal = open.proposal();
-        Html command = Html.of(
-                "<samp><bdi>{}</bdi></samp>{}",
-                open.text(),
-                Html.when(
-                        open.hidesValues(),
-                        "<small>Read its values with kingcobra govern pending, or start the console with --proposal-values.</small>"));
+        Html command = Html.of("<samp><bdi>{}</bdi></samp>", open.text());
         Html approvals = Html.of(
                 "{}<small>{}</small>",
                 Html.used(proposal.approvals().size(), state.authority().threshold(), Html::number),

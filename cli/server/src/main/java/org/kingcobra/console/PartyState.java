@@ -1,33 +1,26 @@
 package org.kingcobra.console;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Proposal;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.status.PartyUsage;
 
 /** The parties of a group. Their use and their proposals are empty unless the reader has a party's own key. */
 public record PartyState(Authority authority, List<PartyUsage> usage, List<OpenProposal> proposals) {
-    /**
-     * A proposal in words.
-     *
-     * @param hidesValues whether the text is only the name of a service's command
-     */
-    public record OpenProposal(Proposal proposal, String text, boolean hidesValues) {}
+    /** A proposal in words. */
+    public record OpenProposal(Proposal proposal, String text) {}
 
     /**
      * Reads a group that has an authority.
      *
-     * @param describer gives all values of a proposed command of a service. Without it, they stay hidden
+     * @param describer gives all values of a proposed command of a service
      */
-    public static PartyState read(Client client, Optional<Function<Proposal, String>> describer) {
+    public static PartyState read(Client client, Function<Proposal, String> describer) {
         GroupAuthority group = new GroupAuthority(client);
         Authority authority = group.configuration().authority().orElseThrow();
         List<PartyUsage> usage = usageFor(client);
@@ -50,14 +43,10 @@ public record PartyState(Authority authority, List<PartyUsage> usage, List<OpenP
         }
     }
 
-    private static OpenProposal describe(Proposal proposal, Optional<Function<Proposal, String>> describer) {
-        Optional<ByteString> request = proposal.command().request();
-        String text = request.isEmpty()
-                ? proposal.command().toString()
-                : describer
-                        .map(each -> each.apply(proposal))
-                        .or(() -> request.flatMap(NamedRequest::decode).map(NamedRequest::name))
-                        .orElse("");
-        return new OpenProposal(proposal, text, request.isPresent() && describer.isEmpty());
+    private static OpenProposal describe(Proposal proposal, Function<Proposal, String> describer) {
+        boolean isOfAService = proposal.command().request().isPresent();
+        return new OpenProposal(
+                proposal,
+                isOfAService ? describer.apply(proposal) : proposal.command().toString());
     }
 }

@@ -77,6 +77,7 @@ async function poll() {
   try {
     const response = await fetch(location.href, {cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MILLIS)});
     if (response.status === 503) markStale("The group does not answer. This page may be out of date.");
+    else if (response.status === 401) markStale("The token has changed. Open the address that 'kingcobra console' has printed.");
     else if (!response.ok && response.status !== 404) throw new Error(response.statusText);
     else update(new DOMParser().parseFromString(await response.text(), "text/html"));
   } catch {
@@ -95,5 +96,11 @@ document.addEventListener("click", event => {
   const link = event.target.closest("a[href^='#']");
   if (link) unfold(document.getElementById(link.hash.slice(1)));
 });
+// The cookie has the token now, so it need not stay in an address that somebody may copy.
+const address = new URL(location.href);
+if (address.searchParams.has("token")) {
+  address.searchParams.delete("token");
+  history.replaceState(null, "", address);
+}
 unfold(document.getElementById(location.hash.slice(1)));
 timer = setTimeout(poll, PAUSE_MILLIS);

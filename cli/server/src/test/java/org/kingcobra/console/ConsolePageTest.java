@@ -313,19 +313,16 @@ class ConsolePageTest {
                 2,
                 Services.mount("shop", service -> service.groupSetting("shop.motto", "", text -> text)));
         Client acme = group.client("acme");
-        assertLacks(partyPage(acme, false), "id='proposals'");
         new GroupAuthority(acme).permit(ServiceHarness.identity("clerk"));
         untyped(group.client("bolt"))
                 .execute(NamedRequest.TAG, new ChangeSetting("shop.motto", ConsoleTown.HOSTILE).requestTo("shop"));
 
-        String page = partyPage(acme, true);
+        String page = partyPage(acme);
         assertHas(between(page, "proposals", "parties"), "shop.motto", "&lt;img", "1 of 2", "bolt");
         assertHas(between(page, "parties", "replicas"), "acme", "cedar", ">1<");
         assertLacks(page, "<img", "\u202e");
-        assertHas(partyPage(acme, false), "shop.ChangeSetting");
-        assertLacks(partyPage(acme, false), "shop.motto", "&lt;img");
-        assertHas(partyPage(group.client("clerk"), true), "cedar", "own key");
-        assertLacks(partyPage(group.client("clerk"), true), "ChangeSetting");
+        assertHas(partyPage(group.client("clerk")), "cedar", "own key");
+        assertLacks(partyPage(group.client("clerk")), "ChangeSetting");
     }
 
     @Test
@@ -337,7 +334,7 @@ class ConsolePageTest {
         group.client("bolt").submit(new ClientRequests.RevokeClient(clerk.id())).join();
 
         assertHas(
-                partyPage(group.client("cedar"), true),
+                partyPage(group.client("cedar")),
                 "clients.RevokeClient {",
                 clerk.id().toHex());
     }
@@ -350,12 +347,11 @@ class ConsolePageTest {
         group.client("acme").call(new ClientRequests.AssignRole(desk.id(), Permit.Role.VIEWER));
         group.client("bolt").submit(new ClientRequests.RevokeClient(desk.id())).join();
 
-        assertHas(partyPage(group.client(desk), true), "clients.RevokeClient {");
+        assertHas(partyPage(group.client(desk)), "clients.RevokeClient {");
     }
 
-    private static String partyPage(Client client, boolean showsValues) {
-        PartyState parties = PartyState.read(
-                client, showsValues ? Optional.of(new RequestText(client)::describe) : Optional.empty());
+    private static String partyPage(Client client) {
+        PartyState parties = PartyState.read(client, new RequestText(client)::describe);
         return ConsolePage.html(ConsoleSnapshot.read(client, NAMES, NOW).withParties(parties), List.of());
     }
 }

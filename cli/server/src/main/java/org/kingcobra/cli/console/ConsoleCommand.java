@@ -1,6 +1,7 @@
 package org.kingcobra.cli.console;
 
 import com.google.protobuf.ByteString;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.Subcommand;
+import org.kingcobra.cli.TokenFile;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
 import picocli.CommandLine.Command;
@@ -24,8 +26,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "console",
-        description = "Serves a read-only web console for a running group, on localhost. Open it in a browser"
-                + " to watch replica health, warnings, corrupt members, parties, proposals, payments and sensors.")
+        description =
+                "Serves a read-only web console for a running group, on localhost. Open the address that it"
+                        + " prints, which contains a token, to watch replica health, warnings, corrupt members, parties, proposals, payments and sensors.")
 public final class ConsoleCommand extends Subcommand {
     private static final int PORT_MAX = 65_535;
     private static final int TIMEOUT_SECONDS_MAX = 600;
@@ -61,10 +64,11 @@ public final class ConsoleCommand extends Subcommand {
     private int timeoutSeconds = 5;
 
     @Option(
-            names = "--proposal-values",
-            description = "show the arguments of service commands that await approval; every user of this"
-                    + " machine can then read them")
-    private boolean showsProposalValues;
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "the file with the token that a browser must send; a missing file is created with a random"
+                    + " token (default: NAME.console-token in the key folder, with the NAME of --as)")
+    private Optional<Path> tokenFile = Optional.empty();
 
     /** Serves until the process ends, or the thread is interrupted. The group need not run yet. */
     @Override
@@ -74,15 +78,17 @@ public final class ConsoleCommand extends Subcommand {
         GroupConfig config = group.load();
         Set<ClientId> seedKeys = seedKeys(config);
         ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));
-        Identity identity = GroupFileOptions.checked(
-                () -> reader.or(() -> Optional.of(GroupConfig.AUTHORITY).filter(config.keys()::has))
-                        .map(config::identity)
-                        .orElseGet(Identities::generate));
+        Optional<String> name =
+                reader.or(() -> Optional.of(GroupConfig.AUTHORITY).filter(config.keys()::has));
+        Identity identity =
+                GroupFileOptions.checked(() -> name.map(config::identity).orElseGet(Identities::generate));
+        ConsoleLogin login = new ConsoleLogin(TokenFile.readOrCreate(
+                tokenFile.orElse(config.keyFolder().resolve(name.orElse("anonymous") + ".console-token"))));
         try (Client client = Clients.connect(config, identity, options);
-                ConsoleFeed feed = new ConsoleFeed(
-                        client, identity, config, seedKeys, Duration.ofSeconds(timeoutSeconds), showsProposalValues);
-                ConsoleServer server = new ConsoleServer(port, feed)) {
-            show("The console is at " + server.url() + " until you press Ctrl-C.");
+                ConsoleFeed feed =
+                        new ConsoleFeed(client, identity, config, seedKeys, Duration.ofSeconds(timeoutSeconds));
+                ConsoleServer server = new ConsoleServer(port, feed, login)) {
+            show("The console is at " + server.url() + login.query() + " until you press Ctrl-C.");
             return untilInterrupted();
         }
     }

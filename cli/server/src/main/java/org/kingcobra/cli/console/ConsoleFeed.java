@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Client;
@@ -27,7 +26,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
@@ -65,13 +63,7 @@ final class ConsoleFeed implements AutoCloseable {
     private final OnDemandValue<Duration> probe;
     private final AtomicReference<GroupActivity> activity = new AtomicReference<>(GroupActivity.NONE);
 
-    ConsoleFeed(
-            Client client,
-            Identity identity,
-            GroupConfig config,
-            Set<ClientId> seeds,
-            Duration timeout,
-            boolean showsValues) {
+    ConsoleFeed(Client client, Identity identity, GroupConfig config, Set<ClientId> seeds, Duration timeout) {
         this.client = client;
         this.config = config;
         names = ConsoleSnapshot.namesOf(config);
@@ -81,18 +73,15 @@ final class ConsoleFeed implements AutoCloseable {
                 seeds.stream()
                         .map(key -> client.call(new ClientOf(ClientKey.of(key))))
                         .collect(Collectors.toSet())));
-        state = new OnDemandValue<>(
-                () -> withParties(reader.get().read(clock.instant()), showsValues), STATE, clock, readers);
+        state = new OnDemandValue<>(() -> withParties(reader.get().read(clock.instant())), STATE, clock, readers);
         status = new OnDemandValue<>(() -> readStatus(identity, timeout), STATUS, clock, readers);
         probe = new OnDemandValue<>(this::measureLatency, STATUS, clock, readers);
     }
 
-    private ConsoleSnapshot withParties(ConsoleSnapshot snapshot, boolean showsValues) {
-        Optional<Function<Proposal, String>> describer =
-                showsValues ? Optional.of(new RequestText(client)::describe) : Optional.empty();
+    private ConsoleSnapshot withParties(ConsoleSnapshot snapshot) {
         return config.chain().newest().parties().isEmpty()
                 ? snapshot
-                : snapshot.withParties(PartyState.read(client, describer));
+                : snapshot.withParties(PartyState.read(client, new RequestText(client)::describe));
     }
 
     /** The reports are dated by the start, because only a replica that is down makes the end late. */

@@ -28,8 +28,8 @@ import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 
 /**
- * Serves the pages and their receipts on loopback. Any web site can make a browser call this address. So the server
- * refuses a foreign Host header, which stops DNS rebinding, and refuses cross-site requests.
+ * Serves the pages and their receipts on loopback, to callers that have the token. Any web site can make a browser call
+ * this address. So the server also refuses a foreign Host header, which stops DNS rebinding, and refuses cross-site requests.
  */
 final class ConsoleServer implements AutoCloseable {
     private static final int WORKERS = 8;
@@ -42,10 +42,12 @@ final class ConsoleServer implements AutoCloseable {
             + ConsolePage.CONVICTION_PATH + "|" + ConsolePage.PAYMENT_PATH + ")(\\d{1,18})");
 
     private final ConsoleFeed feed;
+    private final ConsoleLogin login;
     private final HttpPort port;
 
     /** The port 0 takes a free one. */
-    ConsoleServer(int port, ConsoleFeed feed) throws UsageException {
+    ConsoleServer(int port, ConsoleFeed feed, ConsoleLogin login) throws UsageException {
+        this.login = login;
         this.feed = feed;
         this.port = new HttpPort(
                 new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port),
@@ -54,6 +56,7 @@ final class ConsoleServer implements AutoCloseable {
                 request -> false);
     }
 
+    /** The address without the token, which any caller may learn. */
     String url() {
         return "http://127.0.0.1:" + port.port() + "/";
     }
@@ -92,17 +95,31 @@ final class ConsoleServer implements AutoCloseable {
         if (isForeign && !isLinkToPage) {
             return text(HttpResponseStatus.FORBIDDEN, "cross-site requests are refused: open " + url());
         }
-        return receipt.matches() ? receipt(receipt.group(1), Long.parseLong(receipt.group(2))) : page(address);
-    }
-
-    private FullHttpResponse page(QueryStringDecoder address) {
         Map<String, String> parameters;
         try {
             parameters = Maps.transformValues(address.parameters(), values -> values.get(0));
         } catch (IllegalArgumentException e) {
             return text(HttpResponseStatus.BAD_REQUEST, "the address has a malformed % escape: open " + url());
         }
-        ConsoleSite.Page page = feed.page(address.rawPath(), parameters);
+        boolean logsIn = login.isIn(parameters);
+        if (!logsIn && !login.isIn(headers)) {
+            FullHttpResponse refusal = text(
+                    HttpResponseStatus.UNAUTHORIZED,
+                    "the token is missing or wrong: open the whole address that 'kingcobra console' has printed");
+            refusal.headers().set("WWW-Authenticate", "Bearer");
+            return refusal;
+        }
+        FullHttpResponse response = receipt.matches()
+                ? receipt(receipt.group(1), Long.parseLong(receipt.group(2)))
+                : page(address.rawPath(), Maps.filterKeys(parameters, name -> !name.equals(ConsoleLogin.PARAMETER)));
+        if (logsIn) {
+            login.setCookie(response.headers());
+        }
+        return response;
+    }
+
+    private FullHttpResponse page(String path, Map<String, String> parameters) {
+        ConsoleSite.Page page = feed.page(path, parameters);
         HttpResponseStatus status = switch (page.outcome()) {
             case FOUND -> HttpResponseStatus.OK;
             case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;

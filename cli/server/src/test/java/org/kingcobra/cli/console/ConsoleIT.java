@@ -3,11 +3,13 @@ package org.kingcobra.cli.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import java.io.File;
 import java.io.IOException;
@@ -80,7 +82,9 @@ class ConsoleIT {
     private GroupConfig config;
     private ConsoleTown town;
     private Thread console;
+    private URI printed;
     private URI url;
+    private String token;
     private ChromeDriver browser;
 
     @BeforeAll
@@ -114,7 +118,9 @@ class ConsoleIT {
         await("the console's first line", () -> out.toString().contains("\n"));
         Matcher address = Pattern.compile("http://\\S+").matcher(out.toString());
         assertTrue(address.find(), out::toString);
-        url = URI.create(address.group());
+        printed = URI.create(address.group());
+        url = printed.resolve("/");
+        token = Files.readString(folder.resolve("authority.console-token")).strip();
     }
 
     private static Mount[] mounts(int id) {
@@ -151,8 +157,33 @@ class ConsoleIT {
         assertEquals(404, status("GET /receipts/verdict/999", own));
     }
 
+    @Test
+    @Order(1)
+    void onlyThePrintedAddressOrItsCookieLogsIn() throws IOException {
+        String own = "Host: " + url.getAuthority();
+        for (String path :
+                List.of("/", "/search?q=alice", "/receipts/payment/1", "/?token=", "/?token=" + token + "x")) {
+            String refusal = exchange(url, "GET " + path, own);
+            assertTrue(refusal.startsWith("HTTP/1.1 401"), refusal);
+            assertFalse(refusal.contains(token));
+        }
+        assertFalse(exchange(url, "GET /", "Host: localhost.example.org").contains(token));
+
+        assertEquals("token=" + token, printed.getQuery());
+        String page = exchange(url, "GET /?" + printed.getQuery(), own);
+        Matcher cookie = Pattern.compile("(?i)set-cookie: ([^;]+);.*HttpOnly.*SameSite=Lax")
+                .matcher(page);
+        assertTrue(page.startsWith("HTTP/1.1 200") && cookie.find(), page);
+        assertTrue(
+                exchange(url, "GET /", own, "Cookie: a=b; " + cookie.group(1)).startsWith("HTTP/1.1 200"));
+        assertTrue(
+                exchange(url, "GET /", own, "Cookie: " + cookie.group(1) + "x").startsWith("HTTP/1.1 401"));
+    }
+
+    /** The status of a request that has the token. */
     private int status(String request, String... headers) throws IOException {
-        return Integer.parseInt(exchange(url, request, headers).substring(9, 12));
+        String[] all = ObjectArrays.concat(headers, "Authorization: Bearer " + token);
+        return Integer.parseInt(exchange(url, request, all).substring(9, 12));
     }
 
     private static String exchange(URI server, String request, String... headers) throws IOException {
@@ -173,8 +204,9 @@ class ConsoleIT {
             browser.executeCdpCommand(
                     "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
             resize(1_280);
-            browser.get(url.toString());
+            browser.get(printed.toString());
             awaitText("h1", "Nobody is convicted or suspended.");
+            assertEquals(url.toString(), browser.getCurrentUrl());
             script("window.isFirstLoad = true");
 
             town.prove("mallory", "forgery", ConsoleTown.HOSTILE);
