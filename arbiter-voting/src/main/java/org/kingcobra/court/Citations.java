@@ -25,14 +25,15 @@ final class Citations {
         this.members = members;
         citations = service.map("citations", Edge.class, StoredCitation.class);
         service.action(Cite.class, this::cite);
-        service.query(
-                ListCitations.class,
-                query -> query.after()
-                        .map(last -> citations.after(new Edge(last.from(), last.to())))
-                        .orElse(citations)
-                        .values()
-                        .limit(CourtLimits.LISTED_CITATIONS)
-                        .toList());
+        service.publicly()
+                .query(
+                        ListCitations.class,
+                        query -> query.after()
+                                .map(last -> citations.after(new Edge(last.from(), last.to())))
+                                .orElse(citations)
+                                .values()
+                                .limit(CourtLimits.LISTED_CITATIONS)
+                                .toList());
         service.on(
                 Members.MembershipChanged.class,
                 (change, call) -> citations.withPrefix(change.key()).clear());

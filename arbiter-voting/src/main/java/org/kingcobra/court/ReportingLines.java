@@ -52,7 +52,7 @@ final class ReportingLines {
                 new Ranking(members.keysAfter(Optional.empty()).toList()));
         isScheduled = service.cell("tree-scheduled", Boolean.class, false);
         rotation = service.since(2).cell("tree-rotation", Rotation.class, new Rotation(Optional.empty()));
-        service.query(LookUpTree.class, query -> ranking.get().keys);
+        service.publicly().query(LookUpTree.class, query -> ranking.get().keys);
         service.timer(Reorganization.class, (due, call) -> reorganize(call));
         service.on(Members.MembershipChanged.class, this::changed);
         service.on(MarketService.RequestEnded.class, (end, call) -> schedule(call));

@@ -221,8 +221,9 @@ public interface Client extends AutoCloseable {
      * {@code EventFollower} that starts at the newest event, and it blocks until the group has reported that position.
      *
      * <p>The client reads the events from the service's retained stream, and f+1 replicas agree on each. A slow or
-     * disconnected listener therefore catches up. If it falls behind by more than the service retains, the client logs a
-     * warning, calls {@link Subscription#onFailure} and continues with the oldest retained event. While the service's
+     * disconnected listener therefore catches up. If it falls behind by more than the service retains, the subscription
+     * ends and logs an error. If it has a callback of {@link Subscription#onFailure}, it calls that instead, and continues with the oldest
+     * retained event. While the service's
      * guard denies the subject, the client logs a warning and keeps trying.
      *
      * @param <E> the type of the events
@@ -403,11 +404,12 @@ public interface Client extends AutoCloseable {
     /** A handle to a registered event listener. It is thread-safe if its client is. */
     interface Subscription extends AutoCloseable {
         /**
-         * Sets a callback for the two cases in which a listener of {@link Client#on} does not get every event.
+         * Sets a callback for the cases in which a listener of {@link Client#on} does not get every event. Without a callback, a listener
+         * that has missed an event ends, and logs an error. Set it right after {@code on} has returned.
          *
          * @param callback receives a {@code PositionLostException} if the listener has fallen behind by more than the
-         *     service retains, and the subscription then continues. It receives a {@link ClientException} if the
-         *     subscription has ended, because the client was closed or the group has stopped
+         *     service retains, or an {@code UnreadableEventException}, and the subscription then continues. It receives a
+         *     {@link ClientException} if the subscription has ended, because the client was closed or the group has stopped
          */
         default void onFailure(Consumer<RuntimeException> callback) {}
 

@@ -269,7 +269,8 @@ public final class LedgerQueries {
      * @param lines the lines, oldest first
      * @param lineCount how many lines the account has ever had, now or at {@link StatementOf#until}
      * @param balance the value of the account's coins at that same time, including those in escrow
-     * @param hasGap whether a line that belongs on this page has left the ledger's state. The group's history has it
+     * @param hasGap whether a line that belongs on this page has left the ledger's state, so that only the group's history has
+     *     it, or may have been lost in a disaster recovery
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record Statement(List<StatementLine> lines, long lineCount, long balance, boolean hasGap) {}

@@ -110,6 +110,7 @@ final class Seller {
                 LOG.warn("A full market has displaced the offer of {}: serve it again", type.name());
             }
         });
+        removals.onFailure(gap -> {}); // They only go to the log.
         orders.onFailure(failure -> {
             if (failure instanceof ClientException) {
                 stopped.complete(null);

@@ -212,6 +212,7 @@ public final class TypedMarket {
                                 trade.request());
                     }
                 });
+        losses.onFailure(gap -> {}); // They only go to the log.
         return () -> {
             selling.close();
             losses.close();

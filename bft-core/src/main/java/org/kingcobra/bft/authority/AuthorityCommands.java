@@ -68,6 +68,11 @@ public final class AuthorityCommands {
             return new Command(encoded.toBuilder().setLostKeyOf(party));
         }
 
+        /** The same {@linkplain #changeParties change of the parties}, which declares that a former party of this name returns. */
+        public Command readmitting(String party) {
+            return new Command(encoded.toBuilder().setReturning(party));
+        }
+
         /** The same command under an id that the key holders have chosen. At most one command ever runs under an id. */
         public Command withId(String id) {
             return new Command(encoded.toBuilder().setId(id));

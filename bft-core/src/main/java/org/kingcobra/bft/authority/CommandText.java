@@ -76,7 +76,10 @@ final class CommandText {
         List<String> changes = new ArrayList<>();
         keys.entriesOnlyOnLeft().keySet().forEach(party -> changes.add("expel " + party));
         keys.entriesOnlyOnRight()
-                .forEach((party, key) -> changes.add("admit " + party + " with the key " + hex(key.key())));
+                .forEach((party, key) -> changes.add("admit " + party + " with the key " + hex(key.key())
+                        + (party.equals(command.getReturning())
+                                ? ", which RETURNS and gets the former clients and coins"
+                                : "")));
         keys.entriesDiffering()
                 .forEach((party, key) -> changes.add("give " + party + " the new key "
                         + hex(requireNonNull(key.rightValue()).key()) + " instead of "

@@ -62,8 +62,8 @@ public final class EventFeed<E> implements Client.Subscription {
     private boolean isBusy = true;
 
     private boolean isDue;
-    private @Nullable ClientException end;
-    private volatile Consumer<RuntimeException> onFailure = failure -> {};
+    private @Nullable RuntimeException end;
+    private volatile Optional<Consumer<RuntimeException>> onFailure = Optional.empty();
     private volatile Client.Subscription hints = () -> {};
     private volatile boolean isClosed;
 
@@ -181,11 +181,9 @@ public final class EventFeed<E> implements Client.Subscription {
             isFailing = false;
             return page;
         } catch (PositionLostException e) {
-            resumeAfter(e);
+            onGap(e, () -> resumeAfter(e));
         } catch (UnreadableEventException e) {
-            LOG.error("the listener of {} skips an event", SafeText.of(topic), e);
-            follower.seek(e.position());
-            wake();
+            onGap(e, () -> follower.seek(e.position()));
         } catch (RefusedException e) {
             warnOnce(e);
         } catch (CompletionException e) {
@@ -198,15 +196,29 @@ public final class EventFeed<E> implements Client.Subscription {
         return Optional.empty();
     }
 
+    /** A listener that cannot learn of a gap must not get the events after it. */
+    private void onGap(RuntimeException gap, Runnable skip) {
+        Optional<Consumer<RuntimeException>> callback = onFailure;
+        if (callback.isPresent()) {
+            LOG.warn("the listener of {} may have missed events: {}", SafeText.of(topic), gap.getMessage());
+            skip.run();
+            wake();
+            callback.get().accept(gap);
+        } else {
+            LOG.error(
+                    "the listener of {} has ENDED, because it may have missed events: set Subscription.onFailure to go on after a gap",
+                    SafeText.of(topic),
+                    gap);
+            end(gap);
+        }
+    }
+
     private void resumeAfter(PositionLostException lost) {
-        LOG.warn("the listener of {} may have missed events: {}", SafeText.of(topic), lost.getMessage());
         if (lost.reason() == Reason.BEYOND_RETENTION) {
             follower.seekToOldest();
         } else {
             lost.recovered().ifPresentOrElse(follower::seek, follower::seekToNewest);
         }
-        wake();
-        onFailure.accept(lost);
     }
 
     private void warnOnce(Throwable failure) {
@@ -218,7 +230,11 @@ public final class EventFeed<E> implements Client.Subscription {
 
     /** Ends the feed, because its client has ended. */
     public void fail(ClientException reason) {
-        Consumer<RuntimeException> callback;
+        end(reason);
+    }
+
+    private void end(RuntimeException reason) {
+        Optional<Consumer<RuntimeException>> callback;
         synchronized (this) {
             if (isClosed) {
                 return;
@@ -228,14 +244,14 @@ public final class EventFeed<E> implements Client.Subscription {
             callback = onFailure;
         }
         hints.close();
-        callback.accept(reason);
+        callback.ifPresent(present -> present.accept(reason));
     }
 
     @Override
     public void onFailure(Consumer<RuntimeException> callback) {
-        ClientException earlier;
+        RuntimeException earlier;
         synchronized (this) {
-            onFailure = callback;
+            onFailure = Optional.of(callback);
             earlier = end;
         }
         if (earlier != null) {

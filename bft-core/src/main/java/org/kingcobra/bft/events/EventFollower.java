@@ -524,7 +524,7 @@ public final class EventFollower<E> implements AutoCloseable {
     /**
      * Tests whether the service's access control may hide events of this client's own party, according to the last page.
      *
-     * @return {@code false} for a follower of one subject, for a viewer and a party's own key, and if the events have no guard or their
+     * @return {@code false} for a follower of one subject, for a viewer and a party's own key, and if the events are open to this client or their
      *     guards admit this client to the subject that is its party's name
      */
     @API(status = API.Status.EXPERIMENTAL)

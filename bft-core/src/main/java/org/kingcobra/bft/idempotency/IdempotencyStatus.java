@@ -4,7 +4,7 @@ package org.kingcobra.bft.idempotency;
 public enum IdempotencyStatus {
     /** The id belongs to another command. */
     ID_USED_FOR_ANOTHER_REQUEST,
-    /** Ids of that age have expired, or their outcomes were erased. It may have taken effect earlier, and does not now. */
+    /** The outcome of this id has expired or was erased, or ids of that age may have been forgotten. It may have taken effect earlier, and does not now. */
     ID_TOO_OLD,
     /** The key's ids fill its share of the budget. The command was not executed: repeat it when older ids have expired. */
     NO_ROOM_FOR_IDS,

@@ -88,15 +88,26 @@ final class Fingerprints {
         } else if (clients.size() % Integer.BYTES != 0 || clients.size() > SENT_MAX * Integer.BYTES) {
             return false;
         }
+        return versionOf(clients, version) > 0;
+    }
+
+    /** The version itself if the client knows it, otherwise the earlier one that is the client's newest, or 0. */
+    int versionOf(ByteString clients, int version) {
         ByteBuffer hashes = clients.asReadOnlyByteBuffer().slice();
         int active = hash(lastChange(version));
+        if (!hashes.hasRemaining()) {
+            return version;
+        }
         while (hashes.hasRemaining()) {
             if (hashes.getInt() == active) {
-                return true;
+                return version;
             }
         }
         int newest = hashes.getInt(0);
-        return versions.headSet(version, true).descendingSet().stream().anyMatch(earlier -> hash(earlier) == newest);
+        return versions.headSet(version, true).descendingSet().stream()
+                .filter(earlier -> hash(earlier) == newest)
+                .findFirst()
+                .orElse(0);
     }
 
     /** The layout, up to the last whole member within the limit. */

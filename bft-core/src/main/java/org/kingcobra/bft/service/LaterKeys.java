@@ -65,6 +65,16 @@ final class LaterKeys {
         }
     }
 
+    /** Refuses a command that names no client of the group. Nobody could ever use what the service keeps for that id. */
+    void refuseUnknown(Invocation call) {
+        for (ClientId id : ids) {
+            if (!call.isKnown(call.clientOf(ClientKey.of(id)))) {
+                throw new RefusedException(
+                        CoreStatus.MALFORMED_COMMAND, CoreReason.UNKNOWN_CLIENT.with(id.abbreviated()));
+            }
+        }
+    }
+
     /** A follower of a later key would wait for ever. Hints go by the literal subject, so a translation would delay events. */
     static void refuseInSubjects(ReadEvents read, Requester group, WorkMeter work) {
         LaterKeys subjects = new LaterKeys();

@@ -67,6 +67,23 @@ class EventFeedTest {
     }
 
     @Test
+    void aListenerWithoutACallbackEndsAtAGap() {
+        Client client = ServiceHarness.with(Diary.retaining(2)).client("alice");
+        Client.Subscription subscription = client.on(Written.class, event -> {
+            heard.add(event.text());
+            if (event.text().equals("start")) {
+                List.of("a", "b", "c").forEach(text -> client.call(new Write(text)));
+            }
+        });
+        client.call(new Write("start"));
+        client.call(new Write("d"));
+        subscription.onFailure(failures::add);
+
+        assertEquals(List.of("start"), heard);
+        assertInstanceOf(PositionLostException.class, failures.get(0));
+    }
+
+    @Test
     void aTypeNeedsExactlyOnePublisher() {
         Mount rival = Services.mount("rival", service -> {
             service.event(Written.class);

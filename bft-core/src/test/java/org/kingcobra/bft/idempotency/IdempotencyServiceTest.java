@@ -2,7 +2,6 @@ package org.kingcobra.bft.idempotency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -165,7 +164,7 @@ class IdempotencyServiceTest {
             assertEquals(firsts.get(oldest), send(ALICE, count("step-" + oldest, text)));
             group.advance(STEP);
         }
-        assertNotEquals(firsts.get(0), send(ALICE, count("step-0", text)));
+        assertRefused(IdempotencyStatus.ID_TOO_OLD, send(ALICE, count("step-0", text)));
     }
 
     @Test
@@ -307,7 +306,7 @@ class IdempotencyServiceTest {
                 .orThrow();
         counted("long");
         set(IdempotencyService.RETENTION_SETTING, RETENTION.toSeconds()).orThrow();
-        String first = counted("short");
+        counted("short");
         fill(ALICE);
         set(IdempotencyService.RETENTION_SETTING, Duration.ofDays(1).toSeconds())
                 .orThrow();
@@ -316,7 +315,7 @@ class IdempotencyServiceTest {
         group.advance(Duration.ofHours(1));
         counted("drops-the-expired-ids");
         assertEquals("1", counted("long"));
-        assertNotEquals(first, counted("short"));
+        assertRefused(IdempotencyStatus.ID_TOO_OLD, send(ALICE, count("short", "")));
 
         fill(ALICE);
         group.advance(Duration.ofHours(2));
@@ -340,7 +339,7 @@ class IdempotencyServiceTest {
         group.advance(Duration.ofHours(3));
         flood(2, ""); // Each drops one cohort.
 
-        assertNotEquals("1", counted("long"));
+        assertRefused(IdempotencyStatus.ID_TOO_OLD, send(ALICE, count("long", "")));
         assertRefused(IdempotencyStatus.ID_TOO_OLD, send(ALICE, later));
     }
 

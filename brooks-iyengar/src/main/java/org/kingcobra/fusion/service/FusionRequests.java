@@ -110,6 +110,16 @@ public final class FusionRequests {
     public record DeleteChannel(String channel) implements Command<Done> {}
 
     /**
+     * From a channel's owner: lets all customers read the channel and its events, or ends that. Otherwise a customer reads only the
+     * channels that it owns or is a sensor of.
+     *
+     * @param channel the channel's name
+     * @param isPublic whether customers may read it
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record SetPublic(String channel, boolean isPublic) implements Command<Done> {}
+
+    /**
      * Tests whether the owner's listeners have heard all rounds that begin before a time, and no such round can follow. The
      * answer is false during their grace, and while a listener fails. Then ask again in a later timer.
      *

@@ -68,6 +68,7 @@ final class FusionState {
     }
 
     final Definition service;
+    final ChannelAccess access;
     final ServiceMap<String, Channel> channels;
     private final ServiceMap<ClientId, Integer> channelsByOwner;
     final ServiceMap<String, Timing> timings;
@@ -88,6 +89,7 @@ final class FusionState {
         progress = service.map("progress", String.class, Progress.class);
         timings = service.map("timings", String.class, Timing.class);
         endedEpochs = service.map("ended-epochs", Long.class, EndedEpoch.class);
+        access = new ChannelAccess(this);
         rounds = service.map("open-rounds", OpenKey.class, OpenRound.class);
         timers = new RoundTimers(service);
         outbox = new RoundOutbox(service);
@@ -131,6 +133,7 @@ final class FusionState {
             channelsByOwner.remove(channel.config().owner());
         }
         timings.remove(channel.name());
+        access.forget(channel);
         results.withPrefix(channel.name()).clear();
         for (int sensor = 0; sensor < channel.sensorCount(); sensor++) {
             book.forget(channel.key(sensor));

@@ -25,11 +25,11 @@ final class Queries {
     }
 
     FusionConfig channel(GetChannel query, Requester reader) {
-        return state.channel(query.channel(), reader).config();
+        return state.access.readable(query.channel(), reader).config();
     }
 
     ClosedRound round(GetRound query, Requester reader) {
-        Channel channel = state.channel(query.channel(), reader);
+        Channel channel = state.access.readable(query.channel(), reader);
         state.service.spend(FusionLimits.roundSteps(channel.sensorCount()));
         return kept(channel, query.round())
                 .orElseThrow(() -> new RefusedException(absent(channel, query.round())))
@@ -38,7 +38,7 @@ final class Queries {
     }
 
     List<RoundAnswer> rounds(GetRounds query, Requester reader) {
-        Channel channel = state.channel(query.channel(), reader);
+        Channel channel = state.access.readable(query.channel(), reader);
         return query.rounds().stream()
                 .map(round -> kept(channel, round)
                         .map(kept -> new RoundAnswer(
@@ -48,7 +48,7 @@ final class Queries {
     }
 
     List<ClosedRound> latest(GetLatest query, Requester reader) {
-        Channel channel = state.channel(query.channel(), reader);
+        Channel channel = state.access.readable(query.channel(), reader);
         List<ClosedRound> latest = state.results
                 .withPrefix(channel.name())
                 .before(channel.round(query.before().orElse(Long.MAX_VALUE)))
@@ -62,7 +62,7 @@ final class Queries {
     }
 
     SensorFile evidence(GetEvidence query, Requester reader) {
-        Channel channel = state.channel(query.channel(), reader);
+        Channel channel = state.access.readable(query.channel(), reader);
         SensorKey key = channel.key(channel.requireSensor(query.sensor()));
         state.service.spend(FusionLimits.ANSWER_STEPS);
         return new SensorFile(state.book.record(key), state.book.evidence(key));
@@ -78,7 +78,7 @@ final class Queries {
     }
 
     ChannelSensors sensors(GetSensors query, Requester reader) {
-        Channel channel = state.channel(query.channel(), reader);
+        Channel channel = state.access.readable(query.channel(), reader);
         state.service.spend(FusionLimits.ruleSteps(channel.sensorCount())
                 + (long) channel.sensorCount() * FusionLimits.LOOK_UP_STEPS);
         return new ChannelSensors(

@@ -129,6 +129,7 @@ public final class StandardServices {
                     ClientRequests.PermitClient.class,
                     (permit, call) -> permit.key().asId());
             service.action(ClientRequests.RevokeClient.class, (revoke, call) -> {});
+            service.action(ClientRequests.ReinstateClient.class, (reinstate, call) -> {});
             service.action(ClientRequests.ReplaceKey.class, (replace, call) -> {});
             service.action(ClientRequests.AssignRole.class, (assign, call) -> {});
             service.action(ClientRequests.SetAllowance.class, (set, call) -> {});

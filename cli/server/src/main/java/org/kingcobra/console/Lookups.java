@@ -14,7 +14,7 @@ import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.mac.LedgerStatus;
 
 /** Queries for something that may not exist. */
-final class Lookups {
+public final class Lookups {
     private static final List<Enum<?>> ABSENT = List.of(
             CoreStatus.UNKNOWN_REQUEST,
             CoreStatus.UNKNOWN_SERVICE,
@@ -30,7 +30,7 @@ final class Lookups {
     private Lookups() {}
 
     /** It is empty if the group lacks the service or the record, or hides it from this client. Any other refusal is thrown. */
-    static <R> Optional<R> find(Client client, Query<R> query) {
+    public static <R> Optional<R> find(Client client, Query<R> query) {
         return findIn(client::call, query);
     }
 

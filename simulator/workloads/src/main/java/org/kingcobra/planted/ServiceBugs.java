@@ -277,6 +277,20 @@ final class ServiceBugs {
                         "a customer uses a queue or a topic without a grant",
                         new Edit(REQUEST + "Rights", "reader.isStaffOf(owner)", "!reader.isInOpenGroup()")),
                 bug(
+                        "customer-reads-unguarded-events",
+                        "a customer reads the events that their service has neither guarded nor declared public",
+                        new Edit(
+                                "org.kingcobra.bft.service.EventGuards",
+                                "!isPrivate(topic) || !reader.isCustomer()",
+                                "true")),
+                bug(
+                        "late-retry-runs-again",
+                        "a command runs again once the outcome of its request id has expired",
+                        new Edit(
+                                "org.kingcobra.bft.idempotency.OutcomeStore",
+                                "burial.add(",
+                                "outcomes.write(slot, stored, null); java.util.List.of(")),
+                bug(
                         "message-expires-early",
                         "a topic deletes its messages before their retention has passed",
                         new Edit(

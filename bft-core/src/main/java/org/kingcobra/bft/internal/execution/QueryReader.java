@@ -4,14 +4,17 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.execution.typed.RequestTarget;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 
@@ -20,6 +23,7 @@ import org.kingcobra.bft.model.ClientKey;
  *
  * @param service the service that runs with this reader, and is the caller of the queries that it asks
  * @param depth the number of nested calls that have led here
+ * @param isDueWork whether it reads for a timer, which closes a lost period anew because its own earlier run is lost too
  * @param onAsk receives the position of each service that is asked
  */
 record QueryReader(
@@ -29,13 +33,21 @@ record QueryReader(
         String service,
         Optional<String> callerName,
         int depth,
+        boolean isDueWork,
         IntConsumer onAsk)
         implements Requester {
     /** The reader of a query that a key has sent itself. */
     static QueryReader of(BatchExecutor.Environment env, ClientId key, String service) {
         var parties = env.state().parties;
         return new QueryReader(
-                env, parties.clientOf(key), parties.partyOf(key), service, Optional.empty(), 0, position -> {});
+                env,
+                parties.clientOf(key),
+                parties.partyOf(key),
+                service,
+                Optional.empty(),
+                0,
+                /* isDueWork= */ false,
+                position -> {});
     }
 
     @Override
@@ -51,6 +63,30 @@ record QueryReader(
     @Override
     public boolean isStaffOf(ClientId other) {
         return env.state().parties.isStaffOf(client, other);
+    }
+
+    @Override
+    public boolean isCustomer() {
+        return !isInOpenGroup()
+                && env.state().permits.find(client).filter(Permit::isCustomer).isPresent();
+    }
+
+    @Override
+    public void requireReached(Instant time) {
+        Requester.super.requireReached(time);
+        if (!isDueWork && hasLostTime(time, time)) {
+            throw new RefusedException(CoreStatus.REFUSED, CoreReason.TIME_LOST.with());
+        }
+    }
+
+    @Override
+    public boolean hasLostTime(Instant from, Instant until) {
+        return env.state().lostTimes.view().entrySet().stream()
+                .anyMatch(lost -> until.isAfter(instant(lost.getKey())) && from.isBefore(instant(lost.getValue())));
+    }
+
+    private static Instant instant(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
     }
 
     @Override
@@ -70,7 +106,7 @@ record QueryReader(
 
     @Override
     public Instant agreedTime() {
-        return Instant.EPOCH.plus(env.state().time.get().nowMicros(), ChronoUnit.MICROS);
+        return instant(env.state().time.get().nowMicros());
     }
 
     @Override
@@ -86,7 +122,14 @@ record QueryReader(
         CommandContext.checkDepth(depth);
         onAsk.accept(route.position());
         QueryReader inner = new QueryReader(
-                env, client, party, env.services().name(route.position()), Optional.of(service), depth + 1, onAsk);
+                env,
+                client,
+                party,
+                env.services().name(route.position()),
+                Optional.of(service),
+                depth + 1,
+                isDueWork,
+                onAsk);
         Reply reply;
         try {
             reply = ((RequestTarget) env.services().at(route.position()))

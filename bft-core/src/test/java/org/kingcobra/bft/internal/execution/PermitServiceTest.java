@@ -34,6 +34,7 @@ import org.kingcobra.bft.admin.ClientRequests.AssignRole;
 import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.PermitOf;
+import org.kingcobra.bft.admin.ClientRequests.ReinstateClient;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
@@ -351,15 +352,31 @@ class PermitServiceTest {
 
         assertRefused(CoreReason.CLIENT_REVOKED, "desk", consent("ben", "acme"));
         assertRefused(CoreReason.CLIENT_REVOKED, "helpline", consent("ada", "acme"));
-        call("helpline", new PermitClient(key("ben"), "acme", KeyRecovery.BY_PARTY, ByteString.EMPTY));
+        assertRefused(CoreReason.NOT_A_RECOVERY_REGISTRAR, "desk", new ReinstateClient(id("ben")));
+        assertRefused(CoreReason.NOT_A_RECOVERY_REGISTRAR, "helpline", new ReinstateClient(id("ada")));
+        call("helpline", new ReinstateClient(id("ben")));
         assertEquals(1, call("ben", new Count()));
+    }
+
+    @Test
+    void noSignUpEndsARevocation() {
+        appoint("helpline", Role.RECOVERY_REGISTRAR);
+        call("acme", new RevokeClient(call("helpline", consent("ben", "acme"))));
+
+        assertRefused(CoreReason.CLIENT_REVOKED, "helpline", consent("ben", "acme"));
+        assertRefused(CoreReason.CLIENT_REVOKED, "acme", consent("ben", "acme"));
+        assertRefused(
+                CoreReason.CLIENT_REVOKED,
+                "helpline",
+                new PermitClient(key("ben"), "acme", KeyRecovery.BY_PARTY, ByteString.EMPTY));
     }
 
     @Test
     void aCustomerStaysOneWhenItsPartyReinstatesItOrReplacesItsKey() {
         appoint("desk", Role.REGISTRAR);
         call("acme", new RevokeClient(call("desk", consent("ben", "acme"))));
-        IntStream.range(0, 2).forEach(repeat -> call("acme", consent("ben", "acme")));
+        call("acme", new ReinstateClient(id("ben")));
+        call("acme", consent("ben", "acme"));
         call("acme", replacing("ben", "next"));
 
         assertTrue(call("acme", new PermitOf(id("ben"))).orElseThrow().isCustomer());

@@ -174,7 +174,9 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
             more = line.line() < page.lineCount() ? " more-after=" + payment.number() : "";
         }
         return Plan.answered(text + "lines=" + page.lineCount() + " balance=" + page.balance() + more
-                + (page.hasGap() ? " gap=\"some payments of this period have left the ledger's state\"" : ""));
+                + (page.hasGap()
+                        ? " gap=\"some payments of this period have left the ledger's state, or a recovery may have lost them\""
+                        : ""));
     }
 
     private Plan holds(List<String> words) {

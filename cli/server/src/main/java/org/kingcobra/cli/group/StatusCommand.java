@@ -24,6 +24,7 @@ import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.runtime.remote.DecidedBatches;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -42,6 +43,7 @@ import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.console.ConsoleReader;
 import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.Lookups;
 import org.kingcobra.console.PartyState;
 import org.kingcobra.console.ServiceHealth;
 import picocli.CommandLine.Command;
@@ -265,6 +267,10 @@ public final class StatusCommand extends Subcommand {
                         client::call,
                         ConsoleSnapshot.byClient(client::call, ConsoleSnapshot.namesOf(config, party)),
                         Instant.now()));
+                detections.addIdWindow(
+                        Lookups.find(client, new IdempotencyService.LookUpShortWindow())
+                                .orElse(Optional.empty()),
+                        Instant.now());
                 hasReadDetections = true;
             } catch (ClientException | RefusedException e) {
                 notes.add("Warnings are not shown, because they could not be read: " + e.getMessage());

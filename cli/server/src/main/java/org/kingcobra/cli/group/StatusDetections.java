@@ -3,10 +3,15 @@ package org.kingcobra.cli.group;
 import com.google.common.base.Ascii;
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.Multimaps;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyService.ShortWindow;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
@@ -102,6 +107,17 @@ final class StatusDetections {
                 .limit(NAMES_SHOWN)
                 .forEach(queue ->
                         lines.accept("The queue " + queue.backlog().queue() + " has " + queue.contents() + "."));
+    }
+
+    /** An older shortage no longer says how long ids are remembered now. */
+    void addIdWindow(Optional<ShortWindow> last, Instant now) {
+        last.filter(window -> Duration.between(window.at(), now).compareTo(IdempotencyService.DEFAULT_RETENTION) < 0)
+                .ifPresent(
+                        window -> lines.accept(
+                                "A client with little storage has forgotten request ids after "
+                                        + window.age().toHours() + " hours instead of "
+                                        + IdempotencyService.REMEMBERED.toDays()
+                                        + " days. The ids of payments stay. Raise the storage limit or the client's allowance to lengthen that time."));
     }
 
     private static String line(ServiceHealth health, List<ServiceWarning> alike) {

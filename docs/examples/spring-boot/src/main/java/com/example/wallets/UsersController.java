@@ -43,8 +43,7 @@ class UsersController {
         String partyName =
                 registrar.call(new PermitOf(registrar.id())).orElseThrow().party();
         PermitClient consent = PermitClient.signedBy(key, registrar.groupId(), partyName, KeyRecovery.BY_PARTY);
-        // A recovery registrar would reinstate a revoked user by sending its consent again.
-        ClientId id = registrar.call(new PermitOf(key.id())).isPresent() ? key.id() : registrar.call(consent);
+        ClientId id = registrar.call(consent);
         registrar.call(new Open(user.name(), id, recoveryHash));
         return new User(user.name(), id);
     }

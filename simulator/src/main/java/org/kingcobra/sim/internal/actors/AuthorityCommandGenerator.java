@@ -49,6 +49,11 @@ record AuthorityCommandGenerator(RandomStream random, ReplayMaterial material, S
                                 .addAllKeys(Lists.transform(present.keys(), ClientId::key))
                                 .setThreshold(present.threshold())
                                 .addAllParties(present.parties().values()));
+                command.getAuthority().getPartiesList().stream()
+                        .filter(party ->
+                                !chain.newest().parties().containsValue(party) && command.getConfiguration() % 2 == 0)
+                        .findFirst()
+                        .ifPresent(command::setReturning);
                 if (command.hasReplaced() && onceIn(3)) {
                     command.setLostKeyOf(random.pick(command.getReplaced().getPartiesList()));
                 }

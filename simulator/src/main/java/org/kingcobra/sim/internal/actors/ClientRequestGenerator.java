@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.actors;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -11,6 +12,7 @@ import org.kingcobra.bft.admin.ClientRequests.DropPermits;
 import org.kingcobra.bft.admin.ClientRequests.ListPermits;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.PermitOf;
+import org.kingcobra.bft.admin.ClientRequests.ReinstateClient;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
@@ -56,7 +58,11 @@ public record ClientRequestGenerator(
         Digest signed = onceIn(12) ? Digest.ZERO : groupId;
         KeyRecovery recovery = onceIn(4) ? KeyRecovery.NONE : KeyRecovery.BY_PARTY;
         return switch (random.below(13)) {
-            case 0, 1, 2, 3 -> PermitClient.signedBy(onceIn(2) ? key : newKey.get(), signed, party, recovery);
+            case 0, 1, 2 -> PermitClient.signedBy(onceIn(2) ? key : newKey.get(), signed, party, recovery);
+            case 3 ->
+                onceIn(2)
+                        ? new ReinstateClient(client)
+                        : new PermitClient(ClientKey.of(key.id()), party, recovery, ByteString.EMPTY);
             case 4, 5 -> new RevokeClient(client);
             case 6, 7 -> ReplaceKey.signedBy(onceIn(6) ? random.pick(keys) : newKey.get(), signed, client);
             case 8 -> ReplaceKey.signedBy(newKey.get(), signed, model.clientOf(sender));

@@ -302,6 +302,9 @@ final class ModelMembers {
                 holders.stream().allMatch(key -> permits.mayGovern(key, parties.getOrDefault(key, ""))),
                 CoreRefusal.PARTY_WITH_ANOTHERS_KEY);
         require(
+                names.stream().noneMatch(name -> permits.isFormer(name) && !name.equals(command.getReturning())),
+                CoreRefusal.NAME_OF_A_FORMER_PARTY);
+        require(
                 command.getLostKeyOf().isEmpty()
                         || partiesWithAnotherKeyIn(successor).contains(command.getLostKeyOf()),
                 CoreRefusal.LOST_KEY_NOT_REPLACED);

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
@@ -26,6 +27,7 @@ import org.kingcobra.bft.admin.ClientRequests.ListPermits;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.ClientRequests.PermitPage;
+import org.kingcobra.bft.admin.ClientRequests.ReinstateClient;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
@@ -52,6 +54,7 @@ public final class ModelPermits {
     private static final List<Class<? extends Request<?>>> REQUESTS = List.of(
             PermitClient.class,
             RevokeClient.class,
+            ReinstateClient.class,
             ReplaceKey.class,
             AssignRole.class,
             SetAllowance.class,
@@ -265,6 +268,8 @@ public final class ModelPermits {
             return encode(drop, dropped);
         } else if (request instanceof RevokeClient revoke) {
             revoke(sender, recordOf(revoke.client()), batch);
+        } else if (request instanceof ReinstateClient reinstate) {
+            reinstate(sender, recordOf(reinstate.client()), batch);
         } else if (request instanceof AssignRole assign) {
             Permit old = recordOf(assign.client());
             require(isOf(governedBy(sender), old) && old.state() == State.PERMITTED, CoreRefusal.CLIENT_IS_NOT_LISTED);
@@ -295,7 +300,7 @@ public final class ModelPermits {
         require(party.isEmpty() ? !isReserved(key) : !isOfGroup(key), CoreRefusal.PERMIT_OF_THE_GROUPS_KEY);
         require(old.key().equals(key), CoreRefusal.PERMIT_OF_A_FORMER_KEY);
         require(isApproved || old.state() != State.BANNED, CoreRefusal.CLIENT_IS_BANNED);
-        require(!returns || isApproved || manages(sender, old), CoreRefusal.PERMIT_OF_A_REVOKED_CLIENT);
+        require(!returns || (governs(sender) && request.consent().isEmpty()), CoreRefusal.PERMIT_OF_A_REVOKED_CLIENT);
         boolean mayMove = hasLeft(old.party()) && (isApproved || old.state() == State.PERMITTED);
         require(old.state() == State.UNLISTED || isOf(party, old) || mayMove, CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
         require(
@@ -312,6 +317,42 @@ public final class ModelPermits {
             change(old, State.PERMITTED, Role.CLIENT, sender, batch);
         }
         return old.client();
+    }
+
+    private void reinstate(ClientId sender, Permit old, long batch) {
+        boolean isApproved = sender.equals(ClientId.AUTHORITY);
+        require(old.state() != State.UNLISTED && !hasLeft(old.party()), CoreRefusal.CLIENT_IS_NOT_LISTED);
+        require(isApproved || manages(sender, old), CoreRefusal.REVOCATION_OF_NO_REGISTRAR);
+        require(isApproved || old.state() != State.BANNED, CoreRefusal.CLIENT_IS_BANNED);
+        if (old.state() != State.PERMITTED) {
+            change(old, State.PERMITTED, old.role(), sender, batch);
+        }
+    }
+
+    /** Whether services treat a client as revoked. */
+    public boolean isRevoked(ClientId client) {
+        return isViewer(client)
+                || ((hasEnded(recordOf(client))
+                                || ownerOf(client).filter(this::hasLeft).isPresent())
+                        && !governs(keyOf(client)));
+    }
+
+    private static boolean hasEnded(Permit permit) {
+        return permit.state() != State.PERMITTED && permit.state() != State.UNLISTED;
+    }
+
+    /** How often the revocation of a client has ended. */
+    public long reinstatements(ClientId client) {
+        List<Permit> newestFirst =
+                versions.stream().filter(each -> each.client().equals(client)).toList();
+        return IntStream.range(1, newestFirst.size())
+                .filter(i -> hasEnded(newestFirst.get(i)) && !hasEnded(newestFirst.get(i - 1)))
+                .count();
+    }
+
+    /** Whether a party has had this name, and no longer belongs to the group. */
+    boolean isFormer(String party) {
+        return partyIds.containsKey(party) && hasLeft(party);
     }
 
     private static Role roleAfterEnd(Permit old) {

@@ -125,7 +125,7 @@ final class CarelessService {
             case GOVERNED_CALL -> call.call(new Unused());
             case ENDLESS_CALLS -> call.call(blunder);
             case UNDECLARED_TIMER -> call.afterRunningTime(Duration.ZERO, blunder);
-            case LATE_DECLARATION -> service.event(Unused.class);
+            case LATE_DECLARATION -> service.publicly().event(Unused.class);
             case INDEX_WRITES -> indexed.put(1, "write");
             case INDEX_READS_STATE -> {
                 cell.set("changed");

@@ -471,7 +471,7 @@ final class DelayAttack {
                     heard.put(round.round(), Done.DONE);
                 }
             });
-            service.query(WasHeard.class, query -> heard.contains(query.round()));
+            service.publicly().query(WasHeard.class, query -> heard.contains(query.round()));
         }
     }
 

@@ -88,7 +88,7 @@ final class FactoringModel {
         storage = new ModelStorage(journal, parties);
         events = new ModelEvents(journal);
         delays = new ModelDelays(journal);
-        timers = new ModelTimers(journal, storage, delays);
+        timers = new ModelTimers(journal, storage, delays, parties);
         desks = new ModelLeasedMap(journal, storage, events, delays);
         motto = journal.cell("none");
         lastId = journal.cell(0L);

@@ -93,8 +93,13 @@ final class ModelTimers {
     private final ModelDelays delays;
     private final Map<Long, Waiting> byNumber = new TreeMap<>();
     private final ModelJournal.Cell<Long> lastNumber;
+    private final PartyModel parties;
 
-    ModelTimers(ModelJournal journal, ModelStorage storage, ModelDelays delays) {
+    /** How often its client had been reinstated when it set each timer. */
+    private final Map<Long, Long> reinstatements = new TreeMap<>();
+
+    ModelTimers(ModelJournal journal, ModelStorage storage, ModelDelays delays, PartyModel parties) {
+        this.parties = parties;
         this.delays = delays;
         this.journal = journal;
         this.storage = storage;
@@ -134,6 +139,7 @@ final class ModelTimers {
                 slot, Optional.of(due).filter(unused -> recurs), call.client(), remind, 0, delayFrom, overdueRuns);
         storage.write(id, chargeFor(timer), call);
         journal.put(byNumber, id.number(), timer);
+        journal.put(reinstatements, id.number(), parties.permits.reinstatements(call.client()));
         return id;
     }
 
@@ -183,6 +189,13 @@ final class ModelTimers {
                 + timer.delayFromMicros.map(delays::correctionMicros).orElse(0L);
         if (end > timer.slot.micros) {
             keep(timer.moved(timer.slot.lane, end, timer.scheduledMicros.map(first -> end), 0, /* agreedMicros= */ 0));
+            return false;
+        }
+        boolean wasRevoked = parties.permits.isRevoked(timer.client())
+                || parties.permits.reinstatements(timer.client())
+                        > reinstatements.getOrDefault(timer.id().number(), 0L);
+        if (timer.recurs() && wasRevoked) {
+            cancel(timer.id());
             return false;
         }
         long now = dueMicros(timer);

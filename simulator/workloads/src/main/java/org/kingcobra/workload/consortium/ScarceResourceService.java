@@ -42,7 +42,7 @@ final class ScarceResourceService {
     /** @param scale multiplies the size of each resource */
     ScarceResourceService(Definition service, int scale) {
         service.capacity((long) scale * CAPACITY_BYTES);
-        service.event(Notice.class);
+        service.publicly().event(Notice.class);
         service.retainEvents(70L * scale, (long) scale * CAPACITY_BYTES, Duration.ofDays(1));
         GroupSetting<String> motto = service.groupSetting(MOTTO, "", text -> text);
         ServiceMap<FileId, String> files = service.map(FILES, FileId.class, String.class);

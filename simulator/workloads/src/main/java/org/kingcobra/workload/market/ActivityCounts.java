@@ -31,6 +31,8 @@ final class ActivityCounts {
         GRANTED_USES,
         /** Retries after a crash whose first attempt had already run. */
         RETRIES,
+        /** Retries after the outcome of their id has expired. */
+        LATE_RETRIES,
         /** Each proof of fraud that a victim has submitted. */
         PROOFS,
         /** Convictions of cheats by proof. */

@@ -8,12 +8,14 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
@@ -30,6 +32,7 @@ import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.CourtService;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionRequests.ListChannels;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerEvents.AssetReceived;
@@ -131,6 +134,7 @@ final class MarketInvariants implements Check {
             slips(event);
             rounds(event);
             convictions(event);
+            customers(event);
             known.model().compareMessages(known.clients(), event.executor());
             known.model().court.compare(event.executor());
         } else {
@@ -157,6 +161,26 @@ final class MarketInvariants implements Check {
                             .filter(found -> !found.equals(List.of()))
                             .isPresent()) {
                 findings.add(CORRECT_REPLIES, event, "an outsider reads " + topic + " or " + query);
+            }
+        }
+    }
+
+    /** An event without a guard, a query without a reader and another's channel are open to all but customers. */
+    private void customers(Executed event) {
+        BatchExecutor state = event.executor();
+        for (ClientId client : Iterables.filter(known.clients(), state::permits)) {
+            Reply listed =
+                    state.read(client, NamedRequest.TAG, NamedRequest.payloadOf(new ListChannels(Optional.empty())));
+            List<Boolean> reads = List.of(
+                    listed.isDone(),
+                    state.mayRead(client, NamedRequest.topic(DisputingService.ClaimSettled.class, "")),
+                    state.mayRead(client, NamedRequest.topic(ClosedRound.class, "unknown")));
+            boolean isCustomer = known.model().isCustomer(client);
+            if ((listed.isDone() || listed.is(CoreStatus.NOT_A_READER)) && reads.contains(isCustomer)) {
+                findings.add(
+                        CORRECT_REPLIES,
+                        event,
+                        (isCustomer ? "the customer " : "the client ") + client + " has the access " + reads);
             }
         }
     }

@@ -11,12 +11,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
+import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
@@ -50,9 +51,6 @@ import org.kingcobra.workload.market.ActivityCounts.Kind;
  * payee and deadline, and the holder of its coins afterwards. The services are compared with it after each batch.
  */
 final class MarketModel implements Model {
-    /** The clocks run fast, so a retry can come many days after its first attempt. */
-    static final Duration ID_RETENTION = Duration.ofDays(3_650);
-
     /** A coin in escrow. It goes to the payee if released before the deadline, and back to the payer otherwise. */
     record Deal(ClientId payer, ClientId payee, Coin coin, long deadlineMicros) {}
 
@@ -84,6 +82,7 @@ final class MarketModel implements Model {
      */
     private final Set<ClientId> payersByAmount = new TreeSet<>();
 
+    private Clients clients = Clients.OPEN;
     private long nowMicros;
 
     MarketModel(ActivityCounts tally, RunningTime running, Duration paymentRetention) {
@@ -145,8 +144,14 @@ final class MarketModel implements Model {
 
     @Override
     public void serves(Clients clients) {
+        this.clients = clients;
         queue.access.serves(clients);
         topic.access.serves(clients);
+    }
+
+    boolean isCustomer(ClientId client) {
+        return clients.needPermits()
+                && clients.permitOf(client).filter(Permit::isCustomer).isPresent();
     }
 
     /** Compares the queue and the topic with the state after the model's last batch. */
@@ -174,19 +179,21 @@ final class MarketModel implements Model {
                             .value()
                             .filter(Outcome::isFinal)
                             .ifPresent(outcome -> attempted(attempt, signer, outcome)));
+            if (reply.is(IdempotencyStatus.ID_TOO_OLD)) {
+                tally.count(Kind.LATE_RETRIES);
+            }
             ledger(payload, signer, reply);
             fusion(payload, signer, reply);
             market(payload, signer, reply);
         }
     }
 
-    /** A retry under a request id has no effect, and gets the first outcome. */
+    /** A retry under a request id has no effect, however late it is. It gets the first outcome, or is refused once that has expired. */
     private void attempted(ExecuteOnce attempt, ClientId signer, Outcome outcome) {
         Outcome first = outcomes.put(new UsedId(signer, attempt.id()), outcome);
         if (outcome.equals(first)) {
             tally.count(Kind.RETRIES);
-        } else if (first != null
-                && nowMicros - first.agreedTimeMicros() < TimeUnit.MICROSECONDS.convert(ID_RETENTION)) {
+        } else if (first != null) {
             wrong.add("a retry of " + signer + " gets " + outcome + " instead of " + first);
         } else {
             answered(attempt.service(), attempt.payload(), signer, outcome.reply());

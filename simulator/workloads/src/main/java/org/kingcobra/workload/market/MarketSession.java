@@ -41,6 +41,9 @@ final class MarketSession implements Session {
 
     private static final int READINGS_PER_RETENTION = 12;
 
+    /** The store of request ids counts their age in about this many steps, so a shorter retention would end no sooner. */
+    private static final int READINGS_PER_ID = 30;
+
     private final Setting setting;
     private final ActivityCounts tally;
     private final Participant.Activities activities;
@@ -75,7 +78,8 @@ final class MarketSession implements Session {
                         .withAsset(asset(setting))
                         .withBond(BOND)
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),
-                IdempotencyService.mount(MarketModel.ID_RETENTION),
+                IdempotencyService.mount(Duration.of(READINGS_PER_ID * calendar.readingMicros(), ChronoUnit.MICROS)
+                        .plusSeconds(1)),
                 DisputingService.MOUNT);
     }
 

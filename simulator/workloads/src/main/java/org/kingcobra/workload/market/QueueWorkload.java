@@ -8,7 +8,7 @@ import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
-/** Staff and customers that share a work queue and a topic, whose owner grants and revokes the rights to them. */
+/** Staff and customers that share a work queue and a topic, whose owner grants and revokes the rights to them. They also repeat payments under old request ids. */
 public final class QueueWorkload extends ActivityWorkload {
     /** The owner and a customer. */
     private static final int CLIENTS_MIN = 2;
@@ -47,6 +47,13 @@ public final class QueueWorkload extends ActivityWorkload {
         WorkerActivity working = new WorkerActivity(role, client, random, basics);
         OwnerActivity managing = new OwnerActivity(role, client, random);
         return ImmutableList.of(
-                basics, basics, basics, working, working, managing, role.isFounder() ? managing : working);
+                basics,
+                basics,
+                basics,
+                working,
+                working,
+                new RetryActivity(role, client, random),
+                managing,
+                role.isFounder() ? managing : working);
     }
 }

@@ -16,7 +16,7 @@ class QueueWorkloadTest {
     private static final int SEEDS_MAX = 8;
 
     @Test
-    void fourClientsReachBatchesDeadLettersRetentionTheWorkerAndBothSidesOfARight() {
+    void fourClientsReachBatchesDeadLettersRetentionTheWorkerLateRetriesAndBothSidesOfARight() {
         ActivityCounts tally = new ActivityCounts();
         for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
             String text = "v2:4:" + seed + ":queues:4.128.64.1048576.1024.1000000.250000.1000000:4.300.4.6000"
@@ -34,6 +34,7 @@ class QueueWorkloadTest {
                         Kind.DEAD_LETTERS,
                         Kind.HANDLED_ITEMS,
                         Kind.EXPIRED_MESSAGES,
+                        Kind.LATE_RETRIES,
                         Kind.DENIALS,
                         Kind.GRANTED_USES)
                 .allMatch(kind -> tally.of(kind) > 0);

@@ -30,6 +30,10 @@ public enum CoreReason implements Reason {
     LATER_KEY_IN_SIGNED_REQUEST(
             "{0} is a later key of a client, and a request that holds a key may be signed: use that client's id, {1},"
                     + " and sign again"),
+    UNKNOWN_CLIENT(
+            "{0} is no client of this group: check the id, or permit it first. A command names a future key as a ClientKey"),
+    FIELD_ERASED(
+            "this program's version of {0} lacks the field {1}, and would erase its stored value: upgrade the program"),
     INVALID_NAMED_REQUEST("expected a NamedRequest"),
     INVALID_PAGE_NUMBER("expected the number of a page"),
     UNNAMED_REQUEST("expected a named request, as Client.call sends it"),
@@ -46,6 +50,11 @@ public enum CoreReason implements Reason {
                     + " of 50,000 small entries: split the work into chunks, as docs/how-to/use-timers.md shows"),
 
     // Storage and events
+    QUERY_NOT_PUBLIC("customers cannot ask {0}: let its handler take and check a Requester, or declare it with"
+            + " service.publicly().query(...)"),
+    EVENT_NOT_PUBLIC("customers cannot read {0}: declare it with a guard, or with service.publicly().event(...)"),
+    TIME_LOST(
+            "a disaster recovery has lost this time, so an earlier answer may have differed: ask for a time before or after it"),
     UNDECLARED_EVENTS("{0} declares none of these events: declare them with service.event(...)"),
     NO_SINGLE_PUBLISHER(
             "expected one active service that declares this event, found {0}: declare it with service.event(...), or"
@@ -159,7 +168,8 @@ public enum CoreReason implements Reason {
     KEY_NOT_NEW("the group has seen the new key before: generate another one"),
     GOVERNING_KEY("the key belongs to the group: replace it with 'kingcobra govern renew', 'authority' or 'replace'"),
     CLIENT_REVOKED(
-            "this client was revoked: only its party, or a recovery registrar for a customer, can permit it again"),
+            "this client was revoked, and a sign-up does not end that: its party, or a recovery registrar for a customer,"
+                    + " can run kingcobra govern reinstate"),
     CLIENT_BANNED("the parties have banned this client: only a proposal can permit it again"),
     RECOVERY_IS_FIXED("this client has chosen the key recovery {0}, which cannot change: sign the consent with that"),
     RECOVERY_NOT_AGREED("the client has not agreed that its party may replace its key: only its current key can"),
@@ -187,6 +197,9 @@ public enum CoreReason implements Reason {
     PARTIES_NOT_NAMED("the command does not list the current parties, so its approvers cannot see what it changes:"
             + " propose it again"),
     AUTHORITY_KEY_TAKEN("key {0} belongs to a client, another party or the group: generate a new one"),
+    FORMER_PARTY(
+            "{0} is the name of a former party, whose clients and coins the new one would get: choose another name, or use"
+                    + " govern admit --returning if the same organization returns"),
     LOST_KEY_NOT_REPLACED(
             "the command declares a party's key lost or stolen, but does not replace it: make a card with a new key"),
     TOO_MANY_REPLICA_CHANGES(

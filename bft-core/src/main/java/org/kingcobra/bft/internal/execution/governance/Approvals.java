@@ -115,6 +115,14 @@ public final class Approvals {
                                 CoreReason.OTHER_CONFIGURATION.with(command.getConfiguration(), newest.number()))));
     }
 
+    /** Whether a proposal has run under an id, or a key has approved one with it. A rival's open proposal does not take the id. */
+    public boolean concerns(String id, ClientId key) {
+        return executedIds.get(idOf(AuthorityCommandProto.newBuilder().setId(id).build())) != null
+                || open.view().values().stream()
+                        .anyMatch(each -> each.approvers().contains(key)
+                                && each.command().id().equals(id));
+    }
+
     /** A repeated success is not effective, so receipts and histories distinguish it from the execution. */
     private Optional<Reply> outcome(AuthorityCommandProto command) {
         Optional<Long> numberOfId = Optional.ofNullable(executedIds.get(idOf(command)))

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
@@ -143,7 +144,10 @@ public final class Configurations {
     }
 
     /** On the authority's command that names its successor. The old keys govern until the link is complete. */
-    public Reply transfer(AuthorityCommandProto command, BiPredicate<ClientId, String> mayHoldOffice) {
+    public Reply transfer(
+            AuthorityCommandProto command,
+            BiPredicate<ClientId, String> mayHoldOffice,
+            Predicate<String> isFormerParty) {
         return propose(
                 now -> {
                     Authority next = successor(command.getAuthority());
@@ -160,6 +164,10 @@ public final class Configurations {
                                         && mayHoldOffice.test(
                                                 key, next.parties().getOrDefault(key, "")),
                                 key.abbreviated());
+                    }
+                    for (String party : next.parties().values()) {
+                        CoreReason.FORMER_PARTY.check(
+                                !isFormerParty.test(party) || party.equals(command.getReturning()), party);
                     }
                     checkLostKey(now.authority().orElseThrow(), next, command.getLostKeyOf());
                     checkReplicas(now, next, command.getReplicasList());

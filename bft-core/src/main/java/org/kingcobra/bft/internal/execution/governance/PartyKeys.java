@@ -70,10 +70,22 @@ public final class PartyKeys implements Accounts {
                         old.mayHoldOffice(key, newest().parties().getOrDefault(key, "")),
                         "key %s belongs to a client or another party, or was replaced: generate a new one",
                         key.abbreviated()));
+        for (String party : newest().parties().values()) {
+            checkArgument(
+                    !old.isFormer(party),
+                    "%s is the name of a former party, whose clients and coins the new one would get: choose another name, or"
+                            + " recover without it and then run govern admit --returning",
+                    party);
+        }
         old.suspended.view().forEach(suspended::put);
         old.ownKeys().forEach(inheritedKeys::put);
         old.ids.forEach(inheritedIds::put);
         clearCache();
+    }
+
+    /** Whether a party has had this name, and no longer belongs to the group. */
+    public boolean isFormer(String party) {
+        return ownKeys().containsValue(party) && !newest().parties().containsValue(party);
     }
 
     public boolean hasReplacedKeys() {

@@ -60,6 +60,9 @@ public final class PermitTable {
     /** The client of each key but its first. */
     private final RunMap clientsByKey;
 
+    /** How often the revocation of each client has ended. */
+    private final RunMap reinstatements;
+
     private final ReplicatedMap<String, Long> countsByParty;
     private final StorageQuota quota;
     private final @Nullable Cached[] cache = new @Nullable Cached[CACHE_SLOTS];
@@ -70,6 +73,7 @@ public final class PermitTable {
         journal = space.journal();
         permitsByClient = RunMap.in(space, "permits");
         clientsByKey = RunMap.in(space, "successor-keys");
+        reinstatements = RunMap.in(space, "reinstatements");
         countsByParty = space.map("permits-by-party", Codec.STRING, Codec.LONG);
         quota = new StorageQuota(space, "", () -> StorageQuota.UNDECLARED_BYTES);
     }
@@ -83,6 +87,7 @@ public final class PermitTable {
     public void inherit(PermitTable old) {
         permitsByClient.takeOver(old.permitsByClient);
         clientsByKey.takeOver(old.clientsByKey);
+        reinstatements.takeOver(old.reinstatements);
         old.countsByParty.view().forEach(countsByParty::put);
         quota.takeOver(old.quota);
         clearCache();
@@ -161,6 +166,12 @@ public final class PermitTable {
         });
     }
 
+    /** How often the revocation of a client has ended. */
+    public long reinstatements(ClientId client) {
+        ByteString count = reinstatements.size() == 0 ? null : reinstatements.get(SortKey.of(client.key()));
+        return count == null ? 0 : count.asReadOnlyByteBuffer().getLong();
+    }
+
     /** The clients of a party, including revoked ones. */
     long count(String party) {
         return countsByParty.getOrDefault(party, 0L);
@@ -204,6 +215,14 @@ public final class PermitTable {
         Optional<Permit> old = find(next.client());
         old.ifPresent(before -> count(before, -1));
         count(next, 1);
+        boolean wasRevoked = old.filter(
+                        before -> before.state() != Permit.State.PERMITTED && before.state() != Permit.State.UNLISTED)
+                .isPresent();
+        if (wasRevoked && next.state() == Permit.State.PERMITTED) {
+            SortKey client = SortKey.of(next.client().key());
+            reinstatements.write(
+                    client, reinstatements.get(client), Codec.LONG.encode(reinstatements(next.client()) + 1));
+        }
         journal.prepare();
         journal.record((key, value) -> clearCache(), null, null);
         clearCache();
