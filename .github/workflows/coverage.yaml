@@ -17,7 +17,11 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: |
+            17
+            25
+      # The files of release 1 were written on Java 17, and that release replays them only there.
+      - run: echo "OTHER_JAVA_HOME=$JAVA_HOME_17_X64" >>"$GITHUB_ENV"
           cache: maven
       - run: .ci/install && .ci/coverage
       - run: cat target/coverage/packages.md >> "$GITHUB_STEP_SUMMARY"

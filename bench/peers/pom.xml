@@ -12,11 +12,11 @@
     <description>Groups of Apache Ratis and SOFAJRaft, and an ActiveMQ broker, for the benchmark: docs/internals/benchmarks.md.</description>
 
     <properties>
-        <maven.compiler.release>17</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <ratis.version>3.3.0</ratis.version>
         <jraft.version>1.4.1</jraft.version>
-        <activemq.version>6.3.3</activemq.version>
+        <activemq.version>6.4.1</activemq.version>
     </properties>
 
     <dependencies>
@@ -51,18 +51,18 @@
         <plugins>
             <plugin>
                 <artifactId>maven-resources-plugin</artifactId>
-                <version>3.3.1</version>
+                <version>3.5.0</version>
             </plugin>
             <plugin>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.14.1</version>
+                <version>3.16.0</version>
                 <configuration>
                     <proc>none</proc>
                 </configuration>
             </plugin>
             <plugin>
                 <artifactId>maven-dependency-plugin</artifactId>
-                <version>3.9.0</version>
+                <version>3.11.0</version>
                 <executions>
                     <execution>
                         <phase>process-classes</phase>

@@ -16,7 +16,7 @@
 
     <properties>
         <!-- The applications are always built with this version, the oldest that README promises. -->
-        <oldest.maven.version>3.8.7</oldest.maven.version>
+        <oldest.maven.version>3.10.3</oldest.maven.version>
         <!-- Maven Central has no Gradle, so it must be installed -->
         <gradle.executable>gradle</gradle.executable>
     </properties>

@@ -16,7 +16,7 @@ short_options="$short_options -XX:Tier3CompileThreshold=5000 -XX:Tier3BackEdgeTh
 # A server keeps the default thresholds, because higher ones slow its first minute under load.
 server_options=-Dio.netty.jfr.enabled=false
 # The lines of a class list that go into the archive: all classes, and the lambdas of the packages that have most.
-# After a change, run ArchiveIT: Java 17 cannot archive every list.
+# After a change, run ArchiveIT: Java cannot archive every list.
 archived='^([^@]|@lambda-form-invoker|@lambda-proxy (java|jdk|sun|com/google|org/snakeyaml|ch/qos|io/(micrometer|prometheus)|org/kingcobra/(bft|mac|court|market|fusion))/)'
 
 # Java archives no class of a signed jar on the class path, so Bouncy Castle goes to the boot class path.

@@ -44,20 +44,16 @@ public final class ChildJvm {
         return this;
     }
 
-    /**
-     * The home of a JDK with another feature release, from {@code OTHER_JAVA_HOME} or from /usr/lib/jvm. One of the two
-     * releases is 17. The test is skipped without such a JDK.
-     */
-    public static Path otherRelease() {
-        String wanted = Runtime.version().feature() == 17 ? "25" : "17";
+    /** The home of Java 17, on which release 1 has run, from {@code OTHER_JAVA_HOME} or /usr/lib/jvm. The test is skipped without it. */
+    public static Path java17() {
         Optional<Path> home = Optional.ofNullable(System.getenv("OTHER_JAVA_HOME"))
                 .map(Path::of)
                 .or(() -> Stream.ofNullable(new File("/usr/lib/jvm").listFiles())
                         .flatMap(Arrays::stream)
-                        .filter(jdk -> jdk.getName().contains("-" + wanted + "-") && new File(jdk, "bin/java").exists())
+                        .filter(jdk -> jdk.getName().contains("-17-") && new File(jdk, "bin/java").exists())
                         .map(File::toPath)
                         .findFirst());
-        assumeTrue(home.isPresent(), "set OTHER_JAVA_HOME to a JDK " + wanted);
+        assumeTrue(home.isPresent(), "set OTHER_JAVA_HOME to a JDK 17");
         return home.orElseThrow();
     }
 

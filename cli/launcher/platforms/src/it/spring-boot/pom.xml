@@ -9,8 +9,8 @@
     <version>1</version>
 
     <properties>
-        <spring-boot.version>4.2.0</spring-boot.version>
-        <maven.compiler.release>17</maven.compiler.release>
+        <spring-boot.version>4.2.1</spring-boot.version>
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <kingcobra.sources>@project.basedir@/../../..</kingcobra.sources>
     </properties>
@@ -71,7 +71,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.14.1</version>
+                <version>3.16.0</version>
                 <configuration>
                     <includes>
                         <include>com/example/*.java</include>
@@ -110,7 +110,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.5.4</version>
+                <version>3.7.0</version>
                 <configuration>
                     <argLine>-XX:TieredStopAtLevel=1</argLine>
                     <test>StarterIT</test>

@@ -9,8 +9,8 @@
     <version>1</version>
 
     <properties>
-        <spring-boot.version>4.2.0</spring-boot.version>
-        <maven.compiler.release>17</maven.compiler.release>
+        <spring-boot.version>4.2.1</spring-boot.version>
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     </properties>
 
@@ -53,12 +53,12 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.14.1</version>
+                <version>3.16.0</version>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.5.4</version>
+                <version>3.7.0</version>
             </plugin>
         </plugins>
     </build>

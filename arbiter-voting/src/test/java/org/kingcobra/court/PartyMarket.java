@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import org.kingcobra.bft.model.ClientKey;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -39,7 +40,11 @@ final class PartyMarket {
     record Accuse(ClientId accused, String evidence) implements Command<Long> {}
 
     /** Convicts a client by a proof. */
-    record Convict(ClientId offender, ClientId victim) implements Command<Done> {}
+    record Convict(ClientId offender, ClientKey victim) implements Command<Done> {
+        Convict(ClientId offender, ClientId victim) {
+            this(offender, ClientKey.of(victim));
+        }
+    }
 
     private record Probe(StorageBudget storage, StorageUsage usage) {}
 
@@ -84,7 +89,7 @@ final class PartyMarket {
                                 convict.offender,
                                 "secret",
                                 ByteString.copyFromUtf8("secret"),
-                                new Offense.Damage(convict.victim, 1)));
+                                new Offense.Damage(convict.victim.asId(), 1)));
         return Done.DONE;
     }
 

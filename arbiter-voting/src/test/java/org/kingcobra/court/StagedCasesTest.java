@@ -29,6 +29,7 @@ class StagedCasesTest {
         court.hear("eve 0", "eve 1", i -> vote(i > 0));
         assertEquals(0, court.track(0).votesAgainst());
         for (int i = 0; i < 25; i++) {
+            var unusedAsItIsPermitted = market.client("bob " + i);
             court.hear("eve " + i % 2, "bob " + i, arbiter -> vote(arbiter > 0));
         }
         assertEquals(24, court.track(0).votesAgainst());

@@ -79,6 +79,9 @@ class HostileBytesProperties {
     }
 
     private static ByteString damage(ByteString one, ByteString other, int place, byte value, int how) {
+        if (one.isEmpty()) {
+            return other;
+        }
         int at = place % one.size();
         return switch (how) {
             case 0 -> one.substring(0, at);

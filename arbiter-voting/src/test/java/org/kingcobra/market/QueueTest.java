@@ -243,7 +243,7 @@ class QueueTest {
         assertEquals(
                 Optional.of(first.plusSeconds(60)),
                 bella.call(new LookUpQueue("work")).oldest());
-        assertEquals(List.of(), boris.call(new ListQueues()));
+        assertEquals(bella.call(new ListQueues()), boris.call(new ListQueues()), "the group is open");
     }
 
     @Test

@@ -65,7 +65,7 @@ class FreezeTest {
 
     @BeforeEach
     void fundCarol() {
-        bank.permit(CAROL);
+        bank.reinstate(CAROL.id());
         cast.fund(CAROL, 100);
         cast.fund(BOB, 100);
     }
@@ -235,7 +235,7 @@ class FreezeTest {
         cast.harness.advance(Duration.ofDays(1));
         assertEquals(100, balance().value());
 
-        bank.permit(CAROL);
+        bank.reinstate(CAROL.id());
         cast.harness.advance(Duration.ofDays(1));
         assertEquals(200, balance().value());
     }
@@ -259,7 +259,7 @@ class FreezeTest {
         cast.refusedViaShop(LedgerStatus.PAYER_REVOKED, BOB, TAKE);
         cast.viaShop(BOB, new Release(held));
         cast.harness.advance(Duration.ofDays(1));
-        bank.permit(CAROL);
+        bank.reinstate(CAROL.id());
         cast.harness.advance(Duration.ofDays(1));
         assertEquals(80, balance().value());
 
@@ -290,7 +290,7 @@ class FreezeTest {
         party.revoke(CAROL.id());
         Pay salary = new Pay(CAROL.id(), 50);
         assertTrue(RequestIds.submit(employer, "may", salary).join().is(LedgerStatus.RECEIVER_REVOKED));
-        party.permit(CAROL);
+        party.reinstate(CAROL.id());
         assertEquals(50, RequestIds.call(employer, "may", salary).amount());
     }
 

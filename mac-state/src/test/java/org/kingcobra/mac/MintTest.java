@@ -1,5 +1,6 @@
 package org.kingcobra.mac;
 
+import org.kingcobra.mac.LedgerQueries.Statement;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -186,6 +187,8 @@ class MintTest {
                 .orThrow();
 
         assertEquals(List.of(new Coin(1_001, 0, 1)), next.ledger().holdings(CAROL.id()));
-        assertFalse(next.done(BOB, new StatementOf(BOB.id(), 0)).hasGap());
+        Statement statement = next.done(BOB, new StatementOf(BOB.id(), 0));
+        assertEquals(statement.lineCount(), statement.lines().size());
+        assertTrue(statement.hasGap(), "it spans the lost time");
     }
 }

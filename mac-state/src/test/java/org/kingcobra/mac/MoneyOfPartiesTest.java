@@ -117,7 +117,7 @@ class MoneyOfPartiesTest {
         ofCedar.revoke(lost.id());
 
         cedar.call(ClientRequests.ReplaceKey.signedBy(next, cedar.groupId(), lost.id()));
-        ofCedar.permit(next, Permit.KeyRecovery.BY_PARTY);
+        ofCedar.reinstate(lost.id());
 
         assertRefused(CoreStatus.CLIENT_NOT_PERMITTED, group.client(lost), new Money.Pay(bolt.id(), 20));
         assertEquals(

@@ -26,7 +26,7 @@ import org.kingcobra.bft.schema.Plan.Slot;
  * It knows no rule of the format. It makes the calls that {@link ValueReader} and {@link ValueWriter} would make by reflection, in the
  * same order, and with the same exceptions.
  *
- * <p>{@code tableSwitch} and {@code catchException} get only erased types. Java 17 keeps their last type in a static cache, which would
+ * <p>{@code tableSwitch} and {@code catchException} get only erased types. The JDK keeps their last type in a static cache, which would
  * keep a class loader alive.
  */
 @SuppressWarnings("IllegalCatch") // A method handle declares Throwable.

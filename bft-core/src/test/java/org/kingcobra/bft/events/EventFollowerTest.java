@@ -456,7 +456,7 @@ class EventFollowerTest {
     void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
         write("a", "b", "c", "d");
         assertEquals(
-                "4-e2c8a44301f10000 0da1b4ed",
+                "4-e2c8a44301f10000 f2fe2f07",
                 page(fromOldest()).position() + " "
                         + group.stateRoots()
                                 .getOrDefault(Diary.NAME, Digest.ZERO)

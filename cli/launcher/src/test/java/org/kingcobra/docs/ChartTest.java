@@ -295,7 +295,7 @@ class ChartTest {
         assertEquals(
                 documents(DeploymentTest.text("alerts.yaml")).toList(),
                 documents(whole)
-                        .filter(document -> document.path("kind").asText().equals("PrometheusRule"))
+                        .filter(document -> document.path("kind").asString().equals("PrometheusRule"))
                         .map(rule -> rule.path("spec"))
                         .toList());
     }

@@ -1,18 +1,19 @@
 package org.kingcobra.docs;
 
+import tools.jackson.databind.cfg.MapperConfig;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.type.LogicalType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.LogicalType;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import io.fabric8.kubernetes.api.model.Container;
@@ -46,7 +47,7 @@ class DeploymentTest {
                             .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
             .annotationIntrospector(new JacksonAnnotationIntrospector() {
                 @Override
-                public Boolean hasAnySetter(Annotated member) {
+                public Boolean hasAnySetter(MapperConfig<?> config, Annotated member) {
                     return false;
                 }
             })
@@ -60,11 +61,11 @@ class DeploymentTest {
     static <T extends HasMetadata> List<T> parse(String yaml, Class<T> type) {
         return documents(yaml)
                 .filter(document ->
-                        HasMetadata.getKind(type).equals(document.path("kind").asText()))
+                        HasMetadata.getKind(type).equals(document.path("kind").asString()))
                 .map(document -> {
                     assertEquals(
                             HasMetadata.getApiVersion(type),
-                            document.path("apiVersion").asText());
+                            document.path("apiVersion").asString());
                     return STRICT.convertValue(document, type);
                 })
                 .toList();

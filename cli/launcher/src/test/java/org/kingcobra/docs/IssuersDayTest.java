@@ -191,7 +191,7 @@ class IssuersDayTest {
         assertBalances(500, 500, 0);
 
         bank.call(new Freeze(alice.id(), true).in(EUR));
-        List.of("alice", "bob").forEach(name -> desk.permit(ServiceHarness.identity(name)));
+        List.of("alice", "bob").forEach(name -> desk.reinstate(ServiceHarness.identity(name).id()));
         assertBalances(500, 200, 300);
     }
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.collect.ObjectArrays;
@@ -213,7 +213,7 @@ public final class MqttBridgeIT {
                 "date() { echo 1800000000; }; group=" + site.client().groupId() + "\n" + blocks.get(1)
                         + "mosquitto_pub -t sensors/lab/door -m 20.5");
         await(() -> !heard("fused").isEmpty());
-        assertEquals("21", heard("fused").get(0).path("value").asText());
+        assertEquals("21", heard("fused").get(0).path("value").asString());
     }
 
     @Test
@@ -433,13 +433,13 @@ public final class MqttBridgeIT {
     }
 
     private static String row(JsonNode fused) {
-        return ROUNDS.roundAt(Instant.parse(fused.path("time").asText())) + ","
-                + fused.path("outcome").asText()
+        return ROUNDS.roundAt(Instant.parse(fused.path("time").asString())) + ","
+                + fused.path("outcome").asString()
                 + Stream.of("lo", "hi", "value")
                         .map(field -> "," + fused.path(field).decimalValue().setScale(6))
                         .collect(Collectors.joining())
                 + ","
-                + Streams.stream(fused.path("accused")).map(JsonNode::asText).collect(Collectors.joining(";"));
+                + Streams.stream(fused.path("accused")).map(JsonNode::asString).collect(Collectors.joining(";"));
     }
 
     /** Loses one reading in twenty, and repeats another. */

@@ -100,7 +100,7 @@ class StableJavadocTest {
         assertCompiles(SOURCES.keySet(), "-Xdoclint:all/protected");
     }
 
-    /** The doclint of JDK 25 requires this, but that of JDK 17 does not. */
+    /** Doclint requires this. */
     @Test
     void everyPublicRecordDocumentsItsComponents() {
         List<String> missing = SOURCES.values().stream()

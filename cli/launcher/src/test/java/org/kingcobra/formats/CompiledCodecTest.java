@@ -137,7 +137,7 @@ class CompiledCodecTest {
             for (int width : widths) {
                 RecordCodec<Object> codec = RecordCodec.of((Class<Object>) loader.loadClass("wide.Wide$Of" + width));
                 ByteString bytes = ByteString.fromHex(width == 0 ? "" : "0805a00107");
-                // Only bytes are compared, because Java 17 itself keeps the last record class whose equals method it
+                // Only bytes are compared, because the JDK itself keeps the last record class whose equals method it
                 // has linked.
                 CodecCompiler compiler = new CodecCompiler(1);
                 for (int batch = 0; batch < 2; batch++) {

@@ -1,5 +1,6 @@
 package org.kingcobra.upgrade;
 
+import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.kingcobra.upgrade.FixtureSet.assertContains;
@@ -38,7 +39,7 @@ class PublishedReleasesIT {
 
     private ReleaseJvm jvmOf(PublishedRelease release) throws IOException {
         if (!published.containsKey(release)) {
-            published.put(release, ReleaseJvm.of(release));
+            published.put(release, ReleaseJvm.onJavaOfFixtures(release, Files.createTempDirectory(Path.of("target"), "classes")));
         }
         return published.get(release);
     }

@@ -1,5 +1,7 @@
 package org.kingcobra.upgrade;
 
+import java.util.spi.ToolProvider;
+import java.io.File;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -75,9 +77,13 @@ final class ReleaseJvm implements AutoCloseable {
     }
 
     ReleaseJvm(int number, String classPath) throws IOException {
+        this(number, classPath, Path.of(ChildJvm.HOME));
+    }
+
+    private ReleaseJvm(int number, String classPath, Path java) throws IOException {
         this.number = number;
         ProcessBuilder command =
-                ChildJvm.quick(NO_LOG).with("-Xmx2g").classPath(classPath).command(CommandHost.class);
+                ChildJvm.quick(NO_LOG).on(java).with("-Xmx2g").classPath(classPath).command(CommandHost.class);
         command.environment().put(GroupConfig.PASSWORD_VARIABLE, PASSWORD);
         process = command.start();
         input = new PrintWriter(process.getOutputStream(), true, UTF_8);
@@ -91,6 +97,25 @@ final class ReleaseJvm implements AutoCloseable {
 
     static ReleaseJvm of(PublishedRelease release) throws IOException {
         return new ReleaseJvm(release.number(), release.classPath());
+    }
+
+    /**
+     * A release on the Java release of its fixtures, whose groups run on no other. Of the tests' programs, it runs only {@link LibraryClient}.
+     *
+     * @param classes an empty folder for the classes that this Java release can load
+     */
+    static ReleaseJvm onJavaOfFixtures(PublishedRelease release, Path classes) throws IOException {
+        if (release.number() > Release.FIRST) {
+            return of(release);
+        }
+        Path java = ChildJvm.java17();
+        Path sources = Path.of("src/test/java/org/kingcobra/upgrade");
+        String[] compiler = {
+            "--release=17", "-proc:none", "-cp", release.classPath(), "-d", classes.toString(),
+            sources.resolve("CommandHost.java").toString(), sources.resolve("LibraryClient.java").toString()
+        };
+        assertEquals(0, ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, compiler));
+        return new ReleaseJvm(release.number(), classes + File.pathSeparator + release.classPath(), java);
     }
 
     private void readResults() {

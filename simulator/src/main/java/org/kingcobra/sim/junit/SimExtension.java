@@ -59,6 +59,13 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
     }
 
     private static Sim sim(ExtensionContext context) {
-        return context.getStore(OURS).getOrComputeIfAbsent(Sim.class, type -> new Sim(), Sim.class);
+        // JUnit 5 and 6 share no method that computes an absent value: the one of 5 is deprecated in 6.
+        ExtensionContext.Store store = context.getStore(OURS);
+        Sim sim = store.get(Sim.class, Sim.class);
+        if (sim == null) {
+            sim = new Sim();
+            store.put(Sim.class, sim);
+        }
+        return sim;
     }
 }

@@ -82,7 +82,7 @@ public final class LoadResult {
     /**
      * {@return the raw measurements}
      *
-     * @hidden because the Javadoc tool of JDK 17 fails on the internal return type
+     * @hidden because the return type is internal
      */
     @API(status = API.Status.INTERNAL)
     @SuppressWarnings("InvalidBlockTag") // Javadoc allows this tag on a method.

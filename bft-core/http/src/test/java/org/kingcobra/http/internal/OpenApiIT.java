@@ -1,5 +1,6 @@
 package org.kingcobra.http.internal;
 
+import com.networknt.schema.InputFormat;
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -184,7 +185,7 @@ class OpenApiIT {
     private static List<?> violations(String pointer, String json) throws IOException {
         ObjectNode schema = api.at(pointer).deepCopy();
         schema.set("components", api.get("components"));
-        return VALIDATORS.getSchema(schema).validate(JSON.readTree(json));
+        return VALIDATORS.getSchema(schema.toString()).validate(json, InputFormat.JSON);
     }
 
     @ParameterizedTest

@@ -85,8 +85,8 @@ class TypeScriptClientIT {
     @BeforeAll
     void build(@TempDir Path temporary) throws IOException, InterruptedException {
         folder = temporary;
-        Process version = start(program("node"), "-e", "process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)");
-        assumeTrue(version.waitFor() == 0, "this test needs Node.js 20 or later");
+        Process version = start(program("node"), "-e", "process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)");
+        assumeTrue(version.waitFor() == 0, "this test needs Node.js 26 or later");
         copy("package.json", "package-lock.json", "tsconfig.json", "vectors.json", "src", "test");
         run(program("npm"), "ci", "--ignore-scripts", "--no-audit", "--no-fund");
         run(program("node"), "node_modules/typescript/bin/tsc");

@@ -82,11 +82,10 @@ public final class HandlerWatchdog implements HandlerObserver {
         }
 
         /** Where Java cannot measure it, the result never changes, so only the longer limit for waiting handlers applies. */
-        @SuppressWarnings("deprecation") // Java 17 lacks the successor of getId.
         private static long cpuNanosOf(Thread thread) {
             return ModuleLayer.boot().findModule("java.management").isPresent()
                             && ManagementFactory.getThreadMXBean().isThreadCpuTimeSupported()
-                    ? ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId())
+                    ? ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId())
                     : 0;
         }
     }

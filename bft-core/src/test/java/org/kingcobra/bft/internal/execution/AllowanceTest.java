@@ -453,7 +453,7 @@ class AllowanceTest {
 
         IntStream.range(0, 26).forEach(hour -> group.advance(Duration.ofHours(1)));
 
-        assertEquals(PermitTable.PERMIT_BYTES, heldBy(customer));
+        assertEquals(PermitTable.PERMIT_BYTES + 128, heldBy(customer), "only a tombstone and its grave are left");
     }
 
     @Test

@@ -458,7 +458,7 @@ class HostilePartyTest {
         Identity lost = newClient("delta");
         as("delta").revoke(lost.id());
         long theft = group.sequence() + 1;
-        as("delta").permit(lost);
+        as("delta").reinstate(lost.id());
         Identity backDoor = newClient("delta");
         Identity ofAcme = newClient("acme");
         IntStream.range(0, 200).forEach(unused -> newClient("delta"));

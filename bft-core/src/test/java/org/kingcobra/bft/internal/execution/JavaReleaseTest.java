@@ -42,32 +42,32 @@ class JavaReleaseTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"99, 17, 17", "17, 0, 17", "17, 17, 25"})
+    @CsvSource({"99, 25, 25", "25, 0, 25", "25, 25, 27"})
     void aQuorumRecordsItsReleaseAndOneVoterCannotChooseIt(int first, int second, int third) {
         announce(first, second);
         assertEquals(0, group.executor.orderedPlatform().java());
         announce(first, second, third);
-        assertEquals(17, group.executor.orderedPlatform().java());
-        announce(25, 25, 25, 25);
-        assertEquals(17, group.executor.orderedPlatform().java());
+        assertEquals(25, group.executor.orderedPlatform().java());
+        announce(27, 27, 27, 27);
+        assertEquals(25, group.executor.orderedPlatform().java());
     }
 
     @Test
     void onlyTheAuthorityChangesItAndTransferAndRecoveryKeepIt() throws MalformedStateException {
-        announce(17, 17, 17);
-        expect(CoreStatus.NOT_THE_AUTHORITY, set(ServiceHarness.identity("alice"), "25"));
-        set(AUTHORITY, "25").orThrow();
+        announce(25, 25, 25);
+        expect(CoreStatus.NOT_THE_AUTHORITY, set(ServiceHarness.identity("alice"), "27"));
+        set(AUTHORITY, "27").orThrow();
         group.transferState();
         GovernedExecutor successor = new GovernedExecutor();
         successor.recoverFrom(group);
-        assertEquals(25, successor.executor.orderedPlatform().java());
+        assertEquals(27, successor.executor.orderedPlatform().java());
     }
 
     @Test
     void aReleaseThatDoesNotExistIsRefused() {
-        announce(17, 17, 17);
+        announce(25, 25, 25);
         assertEquals(
-                "the service rejects this value: use a whole number from 17 to 25",
+                "the service rejects this value: use a whole number from 25 to 27",
                 set(AUTHORITY, "52").explanation());
         Instant java29 = Instant.parse("2027-09-14T00:00:00Z");
         assertEquals(29, JavaRelease.newestAt(ChronoUnit.SECONDS.between(Instant.EPOCH, java29) * 1_000_000));
@@ -76,6 +76,6 @@ class JavaReleaseTest {
     @Test
     void replicasInOneJvmHaveNoSuchSetting() {
         announce(0, 0, 0, 0);
-        expect(CoreStatus.MALFORMED_COMMAND, set(AUTHORITY, "25"));
+        expect(CoreStatus.MALFORMED_COMMAND, set(AUTHORITY, "27"));
     }
 }

@@ -225,7 +225,7 @@ class PermitServiceTest {
         call("acme", new AssignRole(id("desk"), Role.VIEWER));
         call("acme", new RevokeClient(id("desk")));
         call("ada", new Count());
-        call("acme", consent("desk", "acme"));
+        call("acme", new ReinstateClient(id("desk")));
         call("ada", new Count());
         assertFalse(call("desk", new Views(id("ada"))));
         assertEquals(List.of(new Counted(1)), heard);
@@ -307,12 +307,13 @@ class PermitServiceTest {
         call("acme", replacing("ada", "next"));
         assertRefused(CoreStatus.CLIENT_NOT_PERMITTED, "next", new Count());
         assertRefused(CoreReason.KEY_OF_OTHER_PARTY, "bolt", consent("next", "bolt"));
-        assertEquals(id("ada"), call("acme", consent("next", "acme")));
+        call("acme", new ReinstateClient(id("next")));
 
         group.govern(new RevokeClient(id("ada"))).orThrow();
         assertRefused(CoreReason.CLIENT_BANNED, "acme", replacing("ada", "third"));
         assertRefused(CoreReason.CLIENT_BANNED, "acme", consent("next", "acme"));
-        group.govern(consent("next", "acme")).orThrow();
+        assertRefused(CoreReason.CLIENT_BANNED, "acme", new ReinstateClient(id("ada")));
+        group.govern(new ReinstateClient(id("ada"))).orThrow();
         assertEquals(1, call("next", new Count()));
     }
 
@@ -409,7 +410,7 @@ class PermitServiceTest {
         Stream.of("thief", "back door", "hidden")
                 .forEach(key -> assertRefused(CoreStatus.CLIENT_NOT_PERMITTED, key, new Count()));
         call("acme", replacing("ada", "next"));
-        call("acme", consent("next", "acme"));
+        call("acme", new ReinstateClient(id("ada")));
         List.of("earlier", "next").forEach(key -> call(key, new Count()));
         assertEquals(4, as("acme").usage().get(0).clients());
         group.govern(new RevokeClient(id("desk"))).orThrow();

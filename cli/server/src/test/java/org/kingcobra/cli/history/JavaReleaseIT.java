@@ -32,7 +32,7 @@ import org.kingcobra.testing.LoopbackGroup;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class JavaReleaseIT {
     private static final int OWN = Runtime.version().feature();
-    private static final int OTHER = OWN == 17 ? 25 : 17;
+    private static final int OTHER = OWN == 25 ? 27 : 25;
     private static final String NEEDS_OTHER = "run this again with Java " + OTHER;
 
     private static final Mount MOUNT = Services.mount(Echoes::new);

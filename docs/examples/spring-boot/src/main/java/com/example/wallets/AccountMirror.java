@@ -9,7 +9,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
-import org.kingcobra.mac.LedgerEvents.Posted;
+import org.kingcobra.mac.LedgerEvents.PostedInAnyAsset;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.AssetBalance;
 import org.kingcobra.mac.LedgerQueries.AssetsOf;
@@ -52,7 +52,7 @@ class AccountMirror {
         this.viewer = viewer;
     }
 
-    void post(Posted event) {
+    void post(PostedInAnyAsset event) {
         Account account = new Account(event.account(), event.payment().asset());
         Head head = headOf(account).orElseGet(() -> open(account, 0, 0));
         if (event.line() > head.line() + 1) {

@@ -1,5 +1,7 @@
 package com.example.wallets;
 
+import org.kingcobra.mac.LedgerEvents.AssetReceived;
+import org.kingcobra.mac.LedgerEvents.PostedInAnyAsset;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +34,7 @@ class AccountMirrorTest {
     private final ServiceHarness harness = ServiceHarness.ofParties(List.of("acme"), 1, Mounts.ledger());
     private final Client party = harness.client("acme");
     private final ClientId account = party.id();
-    private final List<Posted> events = new ArrayList<>();
+    private final List<PostedInAnyAsset> events = new ArrayList<>();
     private final JdbcClient sql;
     private final AccountMirror mirror;
 
@@ -79,7 +81,7 @@ class AccountMirrorTest {
     @Test
     void eachAssetHasItsOwnLinesAndBalance() {
         party.call(new DefineAsset("acme:rice", account));
-        party.on(Received.class, Posted.subject(account, "acme:rice"), events::add);
+        party.on(AssetReceived.class, Posted.subject(account, "acme:rice"), events::add);
         credit(1);
         party.call(new MintAmount(7, account).in("acme:rice"));
         credit(1);

@@ -135,7 +135,7 @@ public final class CoreCommandGenerator {
     /** The releases of Java and of KingCobra at and beyond their limits. */
     private static List<SettingChangeProto.Builder> releaseChanges(long release) {
         List<SettingChangeProto.Builder> changes = new ArrayList<>();
-        for (int java : List.of(16, 17, 25, 999_999)) {
+        for (int java : List.of(24, 25, 27, 999_999)) {
             changes.add(change(ChangeSetting.JAVA_RELEASE, String.valueOf(java)));
         }
         for (int step : List.of(-1, 0, 1, 8, 9)) {
@@ -158,7 +158,7 @@ public final class CoreCommandGenerator {
         int mebibytes = onceIn(4) ? nearStorageLimit(group) : -1 - random.below(2);
         return announcement.toBuilder()
                 .setStorableMebibytes(onceIn(8) ? 0 : mebibytes)
-                .setJavaRelease(random.pick(List.of(0, 17, 17, 21, 25, -1)))
+                .setJavaRelease(random.pick(List.of(0, 25, 25, 26, 27, -1)))
                 .build();
     }
 

@@ -41,7 +41,7 @@ import org.kingcobra.sim.report.Mark;
  */
 final class SimReleases {
     /** The Java release of all replicas. */
-    static final int JAVA = 17;
+    static final int JAVA = 25;
 
     private final SimGroup group;
     private final boolean isSwitched;

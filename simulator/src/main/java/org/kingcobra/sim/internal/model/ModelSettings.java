@@ -114,7 +114,7 @@ final class ModelSettings {
     Runnable orderRelease(String name, String value) {
         long number = value.matches("[0-9]{1,9}") ? Long.parseLong(value) : -1;
         if (name.equals("javaRelease")) {
-            require(number >= 17 && number <= 25, CoreRefusal.JAVA_RELEASE_UNKNOWN);
+            require(number >= 25 && number <= 27, CoreRefusal.JAVA_RELEASE_UNKNOWN);
             return () -> javaRelease = number;
         }
         require(number >= release && number <= release + RELEASE_STEP_MAX, CoreRefusal.RELEASE_OUT_OF_REACH);

@@ -1,5 +1,6 @@
 package org.kingcobra.workload.consortium;
 
+import org.kingcobra.bft.admin.ClientRequests.ReinstateClient;
 import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
 
@@ -259,7 +260,7 @@ final class Commerce {
         if (testedGroup.partyKeys().containsKey(party)) {
             testedGroup.callAs(party, new RevokeClient(client.id()));
             sales.step();
-            testedGroup.permit(party, List.of(oracle.keyOf(client)));
+            testedGroup.callAs(party, new ReinstateClient(client.id()));
             merchants.send(bystander, new Money.Pay(client.id(), 150));
         }
     }

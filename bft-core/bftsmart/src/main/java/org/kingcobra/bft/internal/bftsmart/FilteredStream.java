@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Passes all output on to the underlying stream, except the output of the artifact's own code.
  *
- * <p>Text is passed on as text, because Java 17 does not reveal the underlying stream's charset. The inherited methods
- * all end in the ones here, and encode only numbers, truth values and line separators themselves.
+ * <p>Text is passed on as text, so that a line of the artifact becomes one log record. The inherited methods all end in the ones here,
+ * and encode only numbers, truth values and line separators themselves.
  */
 final class FilteredStream extends PrintStream {
     private static final Logger LOG = LoggerFactory.getLogger("org.kingcobra.bft.bftsmart.artifact");

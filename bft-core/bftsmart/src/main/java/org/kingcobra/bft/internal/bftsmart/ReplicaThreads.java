@@ -14,8 +14,6 @@ import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 
 /** All threads of one replica. Each inherits this group and its daemon status from the thread that starts it. */
 final class ReplicaThreads extends QuietThreads {
-    private static final int FIRST_JAVA_THAT_DROPS_EMPTY_GROUPS = 19;
-
     /** The count of a thread group is an estimate. */
     private static final int SPARE = 16;
 
@@ -79,7 +77,6 @@ final class ReplicaThreads extends QuietThreads {
                     }
                 }
             }
-            discard();
             return !othersAlive();
         }
     }
@@ -98,13 +95,5 @@ final class ReplicaThreads extends QuietThreads {
     /** Waits for a thread to end, whether or not the caller is interrupted. */
     static void join(Thread thread, long millis) {
         Uninterruptibles.joinUninterruptibly(thread, millis, TimeUnit.MILLISECONDS);
-    }
-
-    @SuppressWarnings({"deprecation", "removal"}) // Older runtimes keep an empty group until it is destroyed.
-    private void discard() {
-        boolean kept = Runtime.version().feature() < FIRST_JAVA_THAT_DROPS_EMPTY_GROUPS;
-        if (kept && activeCount() == 0 && !isDestroyed()) {
-            destroy();
-        }
     }
 }

@@ -12,7 +12,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * The Java feature release whose results count as correct in this group, such as 17.
+ * The Java feature release whose results count as correct in this group, such as 25.
  *
  * <p><b>Problem.</b> Some methods of the JDK answer differently in each release, and a replica that answers differently
  * is convicted. No list of those methods can be complete, so services run only on this release.
@@ -21,13 +21,14 @@ import org.kingcobra.bft.model.ClientId;
  * correct voters share a release, a faulty one cannot choose another. Afterwards only a change of the group setting replaces it.
  */
 public final class JavaRelease {
-    public static final int OLDEST = 17;
+    /** This release of KingCobra runs on no earlier one. */
+    public static final int OLDEST = 25;
 
     /** A feature release appears every six months (JEP 322). */
     private static final Duration CADENCE = ChronoUnit.YEARS.getDuration().dividedBy(2);
 
-    private static final int KNOWN = 25;
-    private static final Instant KNOWN_SINCE = Instant.parse("2025-09-01T00:00:00Z");
+    private static final int KNOWN = 27;
+    private static final Instant KNOWN_SINCE = Instant.parse("2026-09-01T00:00:00Z");
 
     private final Configurations configurations;
     private final ReplicatedCell<Long> release;

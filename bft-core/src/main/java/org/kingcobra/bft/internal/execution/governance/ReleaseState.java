@@ -25,6 +25,8 @@ public record ReleaseState(long last, long ordered, long javaRelease) {
     static final String ORDERED = "ordered-release";
     static final String JAVA = "java-release";
 
+    private static final long AFTER_JAVA_17 = 18;
+
     /** Reads the cells from a whole state. */
     public static ReleaseState of(StateImage state) throws MalformedStateException {
         List<ByteString> pages = new ArrayList<>();
@@ -75,10 +77,11 @@ public record ReleaseState(long last, long ordered, long javaRelease) {
     }
 
     /**
-     * Release 1 can halt only for a change of Java. So a switch from it orders the next Java release, which nobody installs,
-     * and any later release may continue.
+     * Release 1 can halt only for a change of Java. So a switch from it orders the Java release after the one on which the group
+     * continues, and any later release of KingCobra may take over. A group that has halted for Java 18 continues on the oldest Java.
      */
     boolean isHaltedByJava(Platform own) {
-        return last == Release.FIRST && own.release() > last && own.java() > 0 && javaRelease == own.java() + 1;
+        long continued = javaRelease == AFTER_JAVA_17 ? JavaRelease.OLDEST : javaRelease - 1;
+        return last == Release.FIRST && own.release() > last && own.java() > 0 && own.java() == continued;
     }
 }

@@ -51,9 +51,9 @@ public final class ReleaseSwitch {
         return sequence % checkpointInterval == 0 ? state().afterCheckpoint(own) : last.get();
     }
 
-    /** The group's Java release, without the increment by which release 1 has halted. */
+    /** The group's Java release, instead of the one for which release 1 has halted. */
     public long javaAfter(long sequence, Platform own) {
-        return java.get() - (sequence % checkpointInterval == 0 && state().isHaltedByJava(own) ? 1 : 0);
+        return sequence % checkpointInterval == 0 && state().isHaltedByJava(own) ? own.java() : java.get();
     }
 
     /** Records that a release continues after this sequence. */

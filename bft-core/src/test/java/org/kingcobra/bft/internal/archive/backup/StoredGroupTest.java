@@ -58,7 +58,7 @@ class StoredGroupTest {
     private static final int LARGE_BATCHES = 128;
     private static final int DECISION_KIND = 2;
     private static final int SHORT_INTERVAL = 32;
-    private static final int OTHER_JAVA = Runtime.version().feature() == 17 ? 25 : 17;
+    private static final int OTHER_JAVA = Runtime.version().feature() == 25 ? 27 : 25;
 
     private final Path folder;
 

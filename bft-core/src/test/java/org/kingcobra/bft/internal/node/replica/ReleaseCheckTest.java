@@ -34,7 +34,7 @@ class ReleaseCheckTest {
     }
 
     private void found() {
-        start(17);
+        start(25);
         submit(replica.node().executor().announcement());
         group.ask(2);
     }
@@ -45,9 +45,9 @@ class ReleaseCheckTest {
         replica.crash(100);
         replica.executed.clear();
 
-        String message = String.valueOf(assertThrows(IncompatibleServicesException.class, () -> start(25))
+        String message = String.valueOf(assertThrows(IncompatibleServicesException.class, () -> start(27))
                 .getMessage());
-        assertTrue(message.contains("Its files are kept: start it with Java 17"), message);
+        assertTrue(message.contains("Its files are kept: start it with Java 25"), message);
         assertEquals(List.of(1L), replica.executed, "only the batch that has recorded the release");
     }
 
@@ -56,7 +56,7 @@ class ReleaseCheckTest {
     void theOldReleaseAnswersNoQueryOnTheStateOfTheChange() {
         InMemoryGroup four = new InMemoryGroup(4, InMemoryGroup.SETTINGS.withWindow(2, 16));
         for (int id = 0; id < 4; id++) {
-            four.replica(id).customize = executor -> executor.onJava(17, /* isShared= */ false);
+            four.replica(id).customize = executor -> executor.onJava(25, /* isShared= */ false);
             four.replica(id).start(Durability.DURABLE);
         }
         submitAtEach(four, four.replica(0).node().executor().announcement());
@@ -64,7 +64,7 @@ class ReleaseCheckTest {
         assertTrue(answersARead(four));
 
         four.delayMicros = 30_000; // So the checkpoint is not stable at once.
-        submitAtEach(four, CoreCommands.changeSetting("javaRelease", "25"));
+        submitAtEach(four, CoreCommands.changeSetting("javaRelease", "27"));
         for (int step = 0; step < 1_000 && four.replica(0).sequence() < 16; step++) {
             four.pass(10_000);
         }
@@ -96,14 +96,14 @@ class ReleaseCheckTest {
         found();
 
         assertThrows(
-                IncompatibleServicesException.class, () -> submit(CoreCommands.changeSetting("javaRelease", "25")));
+                IncompatibleServicesException.class, () -> submit(CoreCommands.changeSetting("javaRelease", "27")));
         assertEquals(16, replica.sequence());
         assertEquals(List.of(16L), replica.stable);
 
         replica.node().stop();
         replica.crash(100);
         replica.executed.clear();
-        start(25);
+        start(27);
         group.ask(1);
         assertEquals(17, replica.executed.get(0));
     }

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.node.replica;
 
+import org.kingcobra.bft.internal.execution.governance.ReleaseState;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -28,7 +30,7 @@ import org.kingcobra.bft.internal.util.wire.BackupRequest;
 /** Four replicas change their release. The parameter is the old one: release 1 halts by a change of Java. */
 class ReleaseSwitchTest {
     private static final int INTERVAL = 16;
-    private static final int JAVA = 17;
+    private static final int JAVA = 25;
 
     private final InMemoryGroup group = new InMemoryGroup(4, InMemoryGroup.SETTINGS.withWindow(2, INTERVAL));
     private final List<InMemoryGroup.Node> replicas =
@@ -56,6 +58,12 @@ class ReleaseSwitchTest {
                             .firstFreeOperation(group.identity(each.number).id())));
         }
         group.pass(1_000_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"26, 25, 2", "18, 25, 2", "28, 27, 2", "17, 25, 1", "25, 25, 1", "18, 27, 1", "26, 27, 1"})
+    void releaseOneHasHaltedOnlyForTheJavaReleaseAfterTheOneThatContinues(long stored, long own, long next) {
+        assertEquals(next, new ReleaseState(Release.FIRST, 0, stored).afterCheckpoint(new Platform(2, own)));
     }
 
     private void orderSwitchFrom(int old) {
