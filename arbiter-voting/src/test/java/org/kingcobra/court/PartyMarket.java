@@ -1,6 +1,5 @@
 package org.kingcobra.court;
 
-import org.kingcobra.bft.model.ClientKey;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.storage.store.StorageUsage;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;

@@ -1,8 +1,6 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.mac.LedgerQueries.Statement;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
@@ -36,6 +34,7 @@ import org.kingcobra.mac.LedgerQueries.CoinCondition;
 import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.Money.Burn;

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.service;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
@@ -25,7 +26,7 @@ import org.kingcobra.bft.schema.Shape;
  * @param version the active version. Later fields do not count, so that all releases of the service decide alike
  */
 record MissingFields(String command, Set<String> names, int version) {
-    static final MissingFields NONE = new MissingFields("", Set.of(), Mount.FIRST_VERSION);
+    static final MissingFields NONE = new MissingFields("", ImmutableSet.of(), Mount.FIRST_VERSION);
 
     /** @param hashes the client's form of the command, which fits the active version */
     static MissingFields of(Declaration command, ByteString hashes, int version) {

@@ -1,6 +1,5 @@
 package org.kingcobra.fusion.service;
 
-import org.kingcobra.bft.internal.util.Release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +26,7 @@ import org.kingcobra.bft.internal.execution.governance.ReleaseState;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.service.Services;

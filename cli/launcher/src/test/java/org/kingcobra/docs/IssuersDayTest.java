@@ -191,7 +191,8 @@ class IssuersDayTest {
         assertBalances(500, 500, 0);
 
         bank.call(new Freeze(alice.id(), true).in(EUR));
-        List.of("alice", "bob").forEach(name -> desk.reinstate(ServiceHarness.identity(name).id()));
+        List.of("alice", "bob")
+                .forEach(name -> desk.reinstate(ServiceHarness.identity(name).id()));
         assertBalances(500, 200, 300);
     }
 

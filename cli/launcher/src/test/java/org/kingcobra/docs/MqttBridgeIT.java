@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.collect.ObjectArrays;
@@ -74,6 +72,8 @@ import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.server.KingCobra;
 import org.kingcobra.testing.Programs;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The promises of docs/how-to/bridge-mqtt.md, with a real broker. */
 @Timeout(900)

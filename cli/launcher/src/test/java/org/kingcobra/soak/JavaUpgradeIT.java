@@ -1,7 +1,6 @@
 package org.kingcobra.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -41,7 +40,6 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -88,7 +86,8 @@ class JavaUpgradeIT {
         String home = System.getenv("NEW_JAVA_HOME");
         assumeTrue(home != null, "set NEW_JAVA_HOME to a later JDK than " + OLD);
         newJava = Path.of(String.valueOf(home));
-        next = Integer.parseInt(Files.readString(newJava.resolve("release")).replaceAll("(?s).*JAVA_VERSION=\"(\\d+).*", "$1"));
+        next = Integer.parseInt(
+                Files.readString(newJava.resolve("release")).replaceAll("(?s).*JAVA_VERSION=\"(\\d+).*", "$1"));
         assumeTrue(next > OLD, "set NEW_JAVA_HOME to a later JDK than " + OLD);
         this.folder = folder;
         groupFile = folder.resolve("group").resolve(GroupConfig.FILE_NAME);

@@ -175,7 +175,8 @@ class ArchitectureTest {
     @Test
     void pureCodeHasNoThreadAndNoClock() {
         // GroupOptions names the default clock, and ConsortiumWorkload and SimReleases pass an interrupt on.
-        DescribedPredicate<JavaClass> pure = PURE.and(not(called(REAL_FILES + " GroupOptions ConsortiumWorkload SimReleases")));
+        DescribedPredicate<JavaClass> pure =
+                PURE.and(not(called(REAL_FILES + " GroupOptions ConsortiumWorkload SimReleases")));
         forbid(
                 pure,
                 describe(

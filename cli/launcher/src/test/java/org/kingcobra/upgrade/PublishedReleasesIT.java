@@ -1,11 +1,11 @@
 package org.kingcobra.upgrade;
 
-import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.kingcobra.upgrade.FixtureSet.assertContains;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +39,9 @@ class PublishedReleasesIT {
 
     private ReleaseJvm jvmOf(PublishedRelease release) throws IOException {
         if (!published.containsKey(release)) {
-            published.put(release, ReleaseJvm.onJavaOfFixtures(release, Files.createTempDirectory(Path.of("target"), "classes")));
+            published.put(
+                    release,
+                    ReleaseJvm.onJavaOfFixtures(release, Files.createTempDirectory(Path.of("target"), "classes")));
         }
         return published.get(release);
     }

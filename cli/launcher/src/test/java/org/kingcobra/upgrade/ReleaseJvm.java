@@ -1,12 +1,11 @@
 package org.kingcobra.upgrade;
 
-import java.util.spi.ToolProvider;
-import java.io.File;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
 import com.google.common.base.Splitter;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
@@ -82,8 +82,11 @@ final class ReleaseJvm implements AutoCloseable {
 
     private ReleaseJvm(int number, String classPath, Path java) throws IOException {
         this.number = number;
-        ProcessBuilder command =
-                ChildJvm.quick(NO_LOG).on(java).with("-Xmx2g").classPath(classPath).command(CommandHost.class);
+        ProcessBuilder command = ChildJvm.quick(NO_LOG)
+                .on(java)
+                .with("-Xmx2g")
+                .classPath(classPath)
+                .command(CommandHost.class);
         command.environment().put(GroupConfig.PASSWORD_VARIABLE, PASSWORD);
         process = command.start();
         input = new PrintWriter(process.getOutputStream(), true, UTF_8);
@@ -111,8 +114,14 @@ final class ReleaseJvm implements AutoCloseable {
         Path java = ChildJvm.java17();
         Path sources = Path.of("src/test/java/org/kingcobra/upgrade");
         String[] compiler = {
-            "--release=17", "-proc:none", "-cp", release.classPath(), "-d", classes.toString(),
-            sources.resolve("CommandHost.java").toString(), sources.resolve("LibraryClient.java").toString()
+            "--release=17",
+            "-proc:none",
+            "-cp",
+            release.classPath(),
+            "-d",
+            classes.toString(),
+            sources.resolve("CommandHost.java").toString(),
+            sources.resolve("LibraryClient.java").toString()
         };
         assertEquals(0, ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, compiler));
         return new ReleaseJvm(release.number(), classes + File.pathSeparator + release.classPath(), java);

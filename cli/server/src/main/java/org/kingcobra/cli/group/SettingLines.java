@@ -1,6 +1,5 @@
 package org.kingcobra.cli.group;
 
-import org.kingcobra.bft.internal.execution.governance.JavaRelease;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.internal.execution.governance.JavaRelease;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.service.ChangeSetting;
@@ -64,7 +64,8 @@ record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> init
         if (ofCore(ChangeSetting.RELEASE).isPresent()) {
             return new ChangeSetting(ChangeSetting.RELEASE, value).requestTo(CORE);
         }
-        // Release 1 lacks the setting, and halts only for a change of Java. The migration records the Java release before that one.
+        // Release 1 lacks the setting, and halts only for a change of Java. The migration records the Java release
+        // before that one.
         int java = Integer.parseInt(ofCore(ChangeSetting.JAVA_RELEASE).orElseThrow());
         checkArgument(
                 release > Release.FIRST && release <= Release.NUMBER,
@@ -76,7 +77,8 @@ record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> init
                 "the switch is ordered already, and the replicas stop within seconds. If the group really runs Java %s,"
                         + " run this command on that Java release",
                 java);
-        return new ChangeSetting(ChangeSetting.JAVA_RELEASE, Integer.toString(Math.max(java, JavaRelease.OLDEST) + 1)).requestTo(CORE);
+        return new ChangeSetting(ChangeSetting.JAVA_RELEASE, Integer.toString(Math.max(java, JavaRelease.OLDEST) + 1))
+                .requestTo(CORE);
     }
 
     ByteString request(String assignment) {

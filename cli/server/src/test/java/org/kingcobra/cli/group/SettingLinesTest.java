@@ -37,7 +37,9 @@ class SettingLinesTest {
         assertEquals(
                 new ChangeSetting("javaRelease", "" + (JAVA + 1)).requestTo("host"),
                 of(java(JAVA)).request("release=" + Release.NUMBER));
-        assertEquals(new ChangeSetting("javaRelease", "26").requestTo("host"), of(java(17)).request("release=" + Release.NUMBER));
+        assertEquals(
+                new ChangeSetting("javaRelease", "26").requestTo("host"),
+                of(java(17)).request("release=" + Release.NUMBER));
         assertRefused(of(java(JAVA + 1)), "release=" + Release.NUMBER, "ordered already");
         assertRefused(of(java(JAVA)), "release=" + NEXT, "expected release=" + Release.NUMBER);
     }

@@ -1,7 +1,5 @@
 package com.example.wallets;
 
-import org.kingcobra.mac.LedgerEvents.AssetReceived;
-import org.kingcobra.mac.LedgerEvents.PostedInAnyAsset;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,7 +20,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerEvents.AssetReceived;
 import org.kingcobra.mac.LedgerEvents.Posted;
+import org.kingcobra.mac.LedgerEvents.PostedInAnyAsset;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.simple.JdbcClient;

@@ -1,6 +1,5 @@
 package org.kingcobra.workload.consortium;
 
-import org.kingcobra.bft.admin.ClientRequests.ReinstateClient;
 import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
 
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.ClientRequests.ReinstateClient;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.internal.execution.typed.ReadEvents;

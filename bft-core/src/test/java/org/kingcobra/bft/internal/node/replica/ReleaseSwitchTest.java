@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.node.replica;
 
-import org.kingcobra.bft.internal.execution.governance.ReleaseState;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupStartException;
@@ -24,6 +23,7 @@ import org.kingcobra.bft.internal.archive.backup.BackupTaker;
 import org.kingcobra.bft.internal.archive.backup.SwitchProof;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.governance.Platform;
+import org.kingcobra.bft.internal.execution.governance.ReleaseState;
 import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 
