@@ -222,9 +222,9 @@ public interface Client extends AutoCloseable {
      *
      * <p>The client reads the events from the service's retained stream, and f+1 replicas agree on each. A slow or
      * disconnected listener therefore catches up. If it falls behind by more than the service retains, the subscription
-     * ends and logs an error. If it has a callback of {@link Subscription#onFailure}, it calls that instead, and continues with the oldest
-     * retained event. While the service's
-     * guard denies the subject, the client logs a warning and keeps trying.
+     * ends and logs an error. If it has a callback of {@link Subscription#onFailure}, it calls that instead, and
+     * continues with the oldest retained event. While the service denies this client the event or the subject, the client
+     * logs a warning and keeps trying.
      *
      * @param <E> the type of the events
      * @param type the class of the events

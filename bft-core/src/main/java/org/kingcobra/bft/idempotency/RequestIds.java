@@ -40,8 +40,9 @@ import org.kingcobra.bft.internal.util.CallScope;
  * evaluated again. The same applies to the library's own refusals, such as {@code STORAGE_QUOTA_EXHAUSTED}, but not to
  * {@code SERVICE_FAILED}.
  *
- * <p>The group must mount {@link IdempotencyService}, which remembers each id for at least 24 hours by default. After
- * that period, a retry may execute the command again.
+ * <p>The group must mount {@link IdempotencyService}, which stores each answer for at least 24 hours by default. After
+ * that period, a retry is refused as {@link IdempotencyStatus#ID_TOO_OLD} while the group
+ * {@linkplain IdempotencyService#REMEMBERED remembers} the id.
  *
  * <p>This class is stateless, and is thread-safe if the client is.
  */

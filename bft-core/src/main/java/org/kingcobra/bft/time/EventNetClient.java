@@ -11,7 +11,8 @@ import org.kingcobra.bft.time.EventNetRequests.GetEvents;
 import org.kingcobra.bft.time.EventNetRequests.GetNet;
 
 /**
- * Reads the events of a group's {@link EventNetService}. Any client may read any net. Safe to use from any thread.
+ * Reads the events of a group's {@link EventNetService}. Safe to use from any thread.
+ * A customer may read only the nets that it owns or writes to, and any other client every net.
  * A refusal is an {@link Answer} with an {@link EventNetStatus}. Futures fail as those of {@link Client} do.
  * An argument beyond the limits in {@link EventNetRequests} throws an {@link IllegalArgumentException}.
  */

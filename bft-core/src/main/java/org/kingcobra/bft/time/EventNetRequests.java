@@ -9,7 +9,10 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 
-/** The commands, queries and events of {@link EventNetService}. Any client may read any net. */
+/**
+ * The commands, queries and events of {@link EventNetService}. A customer may read only the nets that it owns or writes to, and any other
+ * client every net.
+ */
 public final class EventNetRequests {
     /** The most processes of one net. */
     public static final int PROCESSES_MAX = 64;
