@@ -65,7 +65,7 @@ class FreezeTest {
 
     @BeforeEach
     void fundCarol() {
-        bank.reinstate(CAROL.id());
+        bank.permit(CAROL);
         cast.fund(CAROL, 100);
         cast.fund(BOB, 100);
     }

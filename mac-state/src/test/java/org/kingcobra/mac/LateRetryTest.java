@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
@@ -16,10 +18,12 @@ import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 
 class LateRetryTest {
-    @Test
-    void thePaymentOfACustomerWithLittleRoomIsNotRepeatedAfterManyOtherIds() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thePaymentOrEscrowOfACustomerWithLittleRoomIsNotRepeatedAfterManyOtherIds(boolean isEscrow) {
         ServiceHarness group = ServiceHarness.ofParties(
                 List.of("acme", "bolt", "cedar", "delta"),
                 3,
@@ -29,8 +33,11 @@ class LateRetryTest {
         Client ada = group.client("ada");
         new GroupAuthority(acme).permit(ServiceHarness.identity("ada"));
         acme.call(new ClientRequests.SetAllowance(Optional.of(ada.id()), 16 << 10));
-        group.govern(new MintAmount(100, ada.id())).orThrow();
-        Money.Pay rent = new Money.Pay(acme.id(), 30);
+        group.govern(new MintAmount(30, ada.id())).orThrow();
+        Command<?> rent = isEscrow
+                ? new OpenEscrow(
+                        acme.id(), 30, Instant.parse("2030-01-02T00:00:00Z").toEpochMilli() * 1_000)
+                : new Money.Pay(acme.id(), 30);
         RequestIds.call(ada, "rent", rent);
 
         for (int i = 0; i < 200; i++) {
