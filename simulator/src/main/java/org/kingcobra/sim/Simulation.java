@@ -102,7 +102,7 @@ public final class Simulation {
                         .withDeferralBytesMax(SwarmParameters.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
                         .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover")))
                         .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term"))))
-                .with(load(random, swarm)
+                .with(load(random, swarm, workload.stretch(RandomStream.named(seed, "stretch")))
                         .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)))
                 .healingAt(swarm.healAtMicros())
                 .with(plan)
@@ -157,11 +157,11 @@ public final class Simulation {
                 geography);
     }
 
-    private static ClientLoad load(RandomStream random, SwarmParameters swarm) {
+    private static ClientLoad load(RandomStream random, SwarmParameters swarm, int stretch) {
         int perEnvelope = random.pick(List.of(4, 8, 10, 16));
         int envelopes = 2 * swarm.operationsPerClient() / (perEnvelope + 1) + 1;
         return new ClientLoad(
-                swarm.clients(), swarm.operationsPerClient(), perEnvelope, swarm.healAtMicros() / envelopes);
+                swarm.clients(), swarm.operationsPerClient(), perEnvelope, stretch * swarm.healAtMicros() / envelopes);
     }
 
     /**

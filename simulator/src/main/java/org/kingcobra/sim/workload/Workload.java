@@ -59,6 +59,11 @@ public interface Workload {
         return false;
     }
 
+    /** How many times as long as the phase of faults the clients work in a random schedule. */
+    default int stretch(RandomStream random) {
+        return 1;
+    }
+
     /** Whether an operator soon permits the clients, makes every second one a customer, and refuses all other keys. */
     default boolean hasCustomers() {
         return false;

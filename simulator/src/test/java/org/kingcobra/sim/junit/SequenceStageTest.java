@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
@@ -71,8 +72,14 @@ class SequenceStageTest extends ReportFixture {
         return new SimRuns(sim, Optional.empty(), settings, new ReportPage("page"), 0);
     }
 
+    /** Within {@code assertThrows}, JUnit would cut the stack trace of an invariant's assertion, which the report shows. */
     private static String failure(SimRuns runs) {
-        return String.valueOf(assertThrows(AssertionError.class, runs::run).getMessage());
+        try {
+            var unused = runs.run();
+        } catch (AssertionError e) {
+            return String.valueOf(e.getMessage());
+        }
+        return fail("the runs have found nothing");
     }
 
     private String report(Bug bug) throws NoSuchMethodException {

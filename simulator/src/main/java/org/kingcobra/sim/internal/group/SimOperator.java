@@ -29,6 +29,7 @@ import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -46,6 +47,8 @@ import org.kingcobra.sim.report.Mark;
 final class SimOperator extends OperatorScript {
     private static final int POLLS_PER_TIMEOUT = 20;
     private static final int POLLS_PER_REPEAT = 5;
+    private static final int PERMITTING_TRIES = 4;
+    private static final ClientId STRANGER = ClientId.keyless(Digest.ZERO);
 
     /** The leader timeouts after which it corrects a wrong address. */
     private static final int TIMEOUTS_PER_MISTAKE = 8;
@@ -93,7 +96,7 @@ final class SimOperator extends OperatorScript {
 
     /** Starts a script that only restricts the clients. */
     void startPermitting() {
-        begin(List.of(this::restrictClients), 0);
+        begin(List.of(() -> restrictClients(PERMITTING_TRIES)), 0);
     }
 
     private void begin(List<Runnable> script, long delayMicros) {
@@ -188,6 +191,17 @@ final class SimOperator extends OperatorScript {
         }
         commands.add(AuthorityCommands.serve(ClientPolicy.LISTED));
         once(commands);
+    }
+
+    /** An envelope expires if the agreed time leaps, as it does at the first clock reading. */
+    private void restrictClients(int tries) {
+        restrictClients();
+        steps.add(new Step("nothing", executor -> {
+            if (tries > 1 && executor.permits(STRANGER)) {
+                changes.add(() -> restrictClients(tries - 1));
+            }
+            return true;
+        }));
     }
 
     private void handOver() {

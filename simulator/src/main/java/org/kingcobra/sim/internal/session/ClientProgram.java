@@ -84,9 +84,19 @@ public abstract class ClientProgram implements Actor {
         return List.of(harmlessQuestion());
     }
 
+    /** A listener has thrown. A dishonest client may get the answer to another operation, which its listener cannot read. */
+    protected void failed(RuntimeException thrown) {
+        throw thrown;
+    }
+
     @Override
+    @SuppressWarnings("IllegalCatch") // The program decides.
     public final void answered(List<Reply> replies) {
-        client.answered(replies);
+        try {
+            client.answered(replies);
+        } catch (RuntimeException thrown) {
+            failed(thrown);
+        }
     }
 
     @Override

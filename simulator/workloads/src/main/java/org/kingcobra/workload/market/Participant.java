@@ -182,8 +182,13 @@ final class Participant extends ClientProgram {
                 random.pick(activities).go();
             }
         } catch (RuntimeException thrown) {
-            role.failures().add(new Thrown(role.id(), thrown.toString()));
+            failed(thrown);
         }
+    }
+
+    @Override
+    protected void failed(RuntimeException thrown) {
+        role.failures().add(new Thrown(role.id(), thrown.toString()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.kingcobra.workload.market;
 
 import com.google.common.collect.ImmutableList;
+import java.util.List;
 import org.kingcobra.bft.Client;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
@@ -12,6 +13,8 @@ import org.kingcobra.workload.market.Participant.Role;
 public final class QueueWorkload extends ActivityWorkload {
     /** The owner and a customer. */
     private static final int CLIENTS_MIN = 2;
+
+    private static final int LONG_STRETCH = 12;
 
     public QueueWorkload() {
         this(new ActivityCounts());
@@ -29,6 +32,12 @@ public final class QueueWorkload extends ActivityWorkload {
     @Override
     public boolean hasCustomers() {
         return true;
+    }
+
+    /** The answer to a request id expires only after more than sixty clock readings. */
+    @Override
+    public int stretch(RandomStream random) {
+        return random.pick(List.of(1, 1, LONG_STRETCH));
     }
 
     @Override

@@ -19,8 +19,8 @@ class QueueWorkloadTest {
     void fourClientsReachBatchesDeadLettersRetentionTheWorkerLateRetriesAndBothSidesOfARight() {
         ActivityCounts tally = new ActivityCounts();
         for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
-            String text = "v2:4:" + seed + ":queues:4.128.64.1048576.1024.1000000.250000.1000000:4.300.4.6000"
-                    + ":0:within.clock20000:none";
+            String text = "v2:4:" + seed + ":queues:4.128.64.1048576.1024.1000000.250000.1000000:4.300.4.40000"
+                    + ":0:within.clock40000:none";
             SimReport report = Simulation.run(Scenario.parse(text), new QueueWorkload(tally));
             assertEquals(List.of(), report.violations(), text);
         }
