@@ -17,6 +17,7 @@ import org.kingcobra.bft.internal.storage.store.StorageUsage;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
@@ -40,11 +41,10 @@ final class PartyMarket {
     record Accuse(ClientId accused, String evidence) implements Command<Long> {}
 
     /** Convicts a client by a proof. */
-    record Convict(ClientId offender, ClientKey victim) implements Command<Done> {
-        Convict(ClientId offender, ClientId victim) {
-            this(offender, ClientKey.of(victim));
-        }
-    }
+    record Convict(ClientId offender, ClientId victim) implements Command<Done> {}
+
+    /** The same for a victim that is named by a key, which need not belong to a client. */
+    record ConvictFor(ClientId offender, ClientKey victim) implements Command<Done> {}
 
     private record Probe(StorageBudget storage, StorageUsage usage) {}
 
@@ -81,16 +81,14 @@ final class PartyMarket {
     }
 
     static Done declareConvict(Definition service) {
-        service.action(
-                Convict.class,
-                (convict, call) -> Offense.named("theft")
-                        .prove(
-                                call,
-                                convict.offender,
-                                "secret",
-                                ByteString.copyFromUtf8("secret"),
-                                new Offense.Damage(convict.victim.asId(), 1)));
+        service.action(Convict.class, (convict, call) -> prove(convict.offender, convict.victim, call));
+        service.action(ConvictFor.class, (convict, call) -> prove(convict.offender, convict.victim.asId(), call));
         return Done.DONE;
+    }
+
+    private static void prove(ClientId offender, ClientId victim, Invocation call) {
+        Offense.named("theft")
+                .prove(call, offender, "secret", ByteString.copyFromUtf8("secret"), new Offense.Damage(victim, 1));
     }
 
     Client client(String name) {

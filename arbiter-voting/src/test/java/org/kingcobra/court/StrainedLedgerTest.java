@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Concede;
@@ -223,7 +224,7 @@ class StrainedLedgerTest {
     void unknownVictimLeavesNoUnpayableDebt() {
         market.mint(seller.id(), 100);
         seller.call(new Join("sam"));
-        buyer.call(new PartyMarket.Convict(seller.id(), CourtFixture.key("mistyped")));
+        buyer.call(new PartyMarket.ConvictFor(seller.id(), ClientKey.of(CourtFixture.key("mistyped"))));
         market.harness.advance(Duration.ofDays(60));
         assertEquals(0, market.harness.service(CourtService.class).liabilities());
     }

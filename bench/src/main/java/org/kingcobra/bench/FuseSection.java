@@ -37,8 +37,7 @@ final class FuseSection {
         @Override
         public Window run(long nanos) {
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-            long thread = Thread.currentThread().getId();
-            long bytes = threads.getThreadAllocatedBytes(thread);
+            long bytes = threads.getCurrentThreadAllocatedBytes();
             long start = threads.getCurrentThreadCpuTime();
             long now = start;
             long fusions = 0;
@@ -47,7 +46,7 @@ final class FuseSection {
                 fusions += FUSIONS_BETWEEN_CHECKS;
                 now = threads.getCurrentThreadCpuTime();
             }
-            long allocated = threads.getThreadAllocatedBytes(thread) - bytes;
+            long allocated = threads.getCurrentThreadAllocatedBytes() - bytes;
             return new Window(fusions, now - start, new Histogram(Window.LATENCY_DIGITS), allocated);
         }
     }

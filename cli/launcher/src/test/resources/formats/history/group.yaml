@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 07192699761cfe36458655c760c55a325544af96f63836215800905daeeb7a2f
+group: 3e08c5f454241471956c8a13060282794e054201f292c12d47fb7675bee32d25
 replicas:
-  0: localhost:13001
+  0: localhost:22001
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 7c5c154ebdd96a74d59fce433cbca1ee7a43aae3ce2306d36880d104de203e9d
-  authority: ad3ff32d20fdba98d087eac4109b5c87963c33031b204678cef44b876e605335
+  nonce: 2428ea1c750c4e66e506efb551ce700b7a43aae3ce2306d36880d104de203e9d
+  authority: 353225f586233204451f94c1ac6e16700c8e002e31a9799f64f93360a0563773
   keys:
-    0: c0409c6f7b4e9c9ca9fbd9e113bd544216ccc151b1584beaf49b37040939d0bc
+    0: a284d9715c1f261e3cf1d374317c273aadaef5e6d2b012ef58eacbe2178a4c90
   parties: acme
   operators: acme
 rules:

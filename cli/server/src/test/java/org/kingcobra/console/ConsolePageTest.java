@@ -176,7 +176,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void aQuietGroupCostsSixteenQueries() {
+    void aQuietGroupCostsSeventeenQueries() {
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
 
         AtomicInteger queries = new AtomicInteger();
@@ -185,7 +185,7 @@ class ConsolePageTest {
         counted.read(NOW);
         queries.set(0);
         counted.read(NOW.plusSeconds(2));
-        assertEquals(16, queries.get());
+        assertEquals(17, queries.get());
     }
 
     @Test

@@ -118,7 +118,7 @@ class WaitingWorkTest {
                 new StatusDetections.Detection(kind, service, service, "none", reason),
                 json.all().get(0));
         assertTrue(status().get(0).contains("(" + service + ": " + reason + ")"), status()::toString);
-        String page = ConsolePage.html(ConsoleSnapshot.read(alice, Map.of(), now()), List.of());
+        String page = ConsolePage.html(ConsoleSnapshot.read(alice, Map.of(alice.id(), "alice"), now()), List.of());
         assertTrue(page.contains("<li>" + service + ": " + reason + "</li>"));
     }
 
