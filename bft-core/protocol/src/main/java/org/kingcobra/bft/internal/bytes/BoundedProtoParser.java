@@ -21,6 +21,7 @@ public final class BoundedProtoParser {
     private static final int UNKNOWN_FIELD_WEIGHT = 8;
 
     private static final int DEPTH_MAX = 16;
+    private static final int NUMBER_BYTES_MAX = 10;
 
     private BoundedProtoParser() {}
 
@@ -65,19 +66,26 @@ public final class BoundedProtoParser {
     /**
      * Returns the bytes if a parser may be given them. An empty field takes two bytes on the wire and an object in memory.
      *
-     * @throws InvalidProtocolBufferException if they hold more than 65,536 fields plus one for every 16 bytes
+     * @throws InvalidProtocolBufferException if they hold more than 65,536 fields plus one for every 16 bytes, or a number
+     *     that versions of Protocol Buffers read differently
      */
     public static ByteString bounded(Message type, ByteString bytes) throws InvalidProtocolBufferException {
-        int fieldsMax = FREE_FIELDS + bytes.size() / BYTES_PER_FIELD;
+        return scanned(type, bytes, FREE_FIELDS + bytes.size() / BYTES_PER_FIELD, /* countsPacked= */ false);
+    }
+
+    /**
+     * As {@link #bounded(Message, ByteString)}, with this limit. The scan stops there, and counts as {@link
+     * #fieldsLeft(Message, ByteString, int)} does.
+     */
+    public static ByteString bounded(Message type, ByteString bytes, int fieldsMax)
+            throws InvalidProtocolBufferException {
+        return scanned(type, bytes, fieldsMax, /* countsPacked= */ true);
+    }
+
+    private static ByteString scanned(Message type, ByteString bytes, int fieldsMax, boolean countsPacked)
+            throws InvalidProtocolBufferException {
         try {
-            if (bytes.size() <= 2 * FREE_FIELDS
-                    || fieldsLeft(
-                                    type.getDescriptorForType(),
-                                    bytes.newCodedInput(),
-                                    fieldsMax,
-                                    0,
-                                    /* countsPacked= */ false)
-                            >= 0) {
+            if (fieldsLeft(type.getDescriptorForType(), bytes.newCodedInput(), fieldsMax, 0, countsPacked) >= 0) {
                 return bytes;
             }
         } catch (IOException e) {
@@ -85,24 +93,6 @@ public final class BoundedProtoParser {
         }
         throw new InvalidProtocolBufferException(
                 "expected at most " + fieldsMax + " fields in " + bytes.size() + " bytes");
-    }
-
-    /**
-     * Returns the bytes if they are too few for more than this many fields, or if a scan finds no more. The scan stops at
-     * the limit, and counts as {@link #fieldsLeft(Message, ByteString, int)} does.
-     *
-     * @throws InvalidProtocolBufferException otherwise
-     */
-    public static ByteString bounded(Message type, ByteString bytes, int fieldsMax)
-            throws InvalidProtocolBufferException {
-        try {
-            if (bytes.size() <= fieldsMax || fieldsLeft(type, bytes, fieldsMax) >= 0) {
-                return bytes;
-            }
-        } catch (IOException e) {
-            throw new InvalidProtocolBufferException(e);
-        }
-        throw new InvalidProtocolBufferException("expected at most " + fieldsMax + " fields");
     }
 
     /**
@@ -128,17 +118,40 @@ public final class BoundedProtoParser {
                 int outer = input.pushLimit(input.readRawVarint32());
                 left = fieldsLeft(field.getMessageType(), input, left, depth + 1, countsPacked);
                 input.popLimit(outer);
-            } else if (countsPacked
-                    && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED
-                    && field != null
-                    && field.isPackable()) {
+            } else if (wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED && field != null && field.isPackable()) {
                 int length = input.readRawVarint32();
-                input.skipRawBytes(length);
-                left -= length;
+                left -= countsPacked ? length : 0;
+                skipPacked(field, length, input);
+            } else if (wireType == WireFormat.WIRETYPE_VARINT) {
+                skipNumber(input);
             } else if (wireType == WireFormat.WIRETYPE_START_GROUP || !input.skipField(tag)) {
                 throw new InvalidProtocolBufferException("expected no group fields");
             }
         }
         return left;
+    }
+
+    private static void skipPacked(FieldDescriptor field, int length, CodedInputStream input) throws IOException {
+        if (field.getLiteType().getWireType() == WireFormat.WIRETYPE_VARINT) {
+            int outer = input.pushLimit(length);
+            while (!input.isAtEnd()) {
+                skipNumber(input);
+            }
+            input.popLimit(outer);
+        } else {
+            input.skipRawBytes(length);
+        }
+    }
+
+    /** Protocol Buffers 3.25 sets the highest bit for any tenth byte, and version 4 only for an odd one. */
+    private static void skipNumber(CodedInputStream input) throws IOException {
+        for (int i = 1; i < NUMBER_BYTES_MAX; i++) {
+            if (input.readRawByte() >= 0) {
+                return;
+            }
+        }
+        if (input.readRawByte() != 1) {
+            throw new InvalidProtocolBufferException("expected 1 as the tenth byte of a number");
+        }
     }
 }
