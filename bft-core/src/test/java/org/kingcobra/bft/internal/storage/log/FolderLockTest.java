@@ -1,5 +1,10 @@
 package org.kingcobra.bft.internal.storage.log;
 
+import org.kingcobra.bft.internal.util.FolderLock;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URLClassLoader;
+import java.net.URL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +27,22 @@ class FolderLockTest {
             String refusal = assertThrows(IOException.class, () -> FileStorage.open(folder))
                     .toString();
             assertTrue(refusal.endsWith("Only a different replica may use another folder instead"), refusal);
+
+            Process other = ChildJvm.quick()
+                    .command(OtherProcess.class, folder.resolve("lock"))
+                    .start();
+            assertEquals(List.of("locked"), other.inputReader().lines().toList());
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // It is open for its lock.
+    void aRefusalInAnotherClassLoaderLeavesTheFolderLockedToo(@TempDir Path folder) throws Exception {
+        URL[] core = {FolderLock.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (FileStorage replica = FileStorage.open(folder);
+                URLClassLoader loader = new URLClassLoader(core, ClassLoader.getPlatformClassLoader())) {
+            Method take = loader.loadClass(FolderLock.class.getName()).getMethod("take", Path.class, String.class);
+            assertThrows(InvocationTargetException.class, () -> take.invoke(null, folder, "lock"));
 
             Process other = ChildJvm.quick()
                     .command(OtherProcess.class, folder.resolve("lock"))
