@@ -292,6 +292,11 @@ final class ReplicaFolder implements Closeable {
         }
     }
 
+    /** Forces a file's contents to the disk. */
+    interface Device {
+        void force(FileChannel file) throws IOException;
+    }
+
     /**
      * One file of a {@link FileStorage}. A file that grows between syncs is preallocated with zeros, because a sync is
      * faster if the size stays the same. One thread writes, and any thread may read the name and the allocated size.
@@ -306,6 +311,7 @@ final class ReplicaFolder implements Closeable {
         private volatile Path path;
         private volatile long allocated;
         private long written;
+        private long synced;
         private boolean wasSynced;
         private Optional<FileChannel> channel = Optional.empty();
 
@@ -314,6 +320,7 @@ final class ReplicaFolder implements Closeable {
             this.path = path;
             this.allocated = bytes;
             this.written = bytes;
+            this.synced = bytes;
         }
 
         /** The file's size on the device, including preallocated zeros. */
@@ -339,7 +346,26 @@ final class ReplicaFolder implements Closeable {
 
         /** Syncs the contents. The name is durable only after a sync of the folder. */
         void sync() throws IOException {
-            open().force(false);
+            sync(open -> open.force(false));
+        }
+
+        /**
+         * After a failed sync, Linux keeps the new bytes cached as if they were on the disk (Rebello et al., USENIX ATC 2020).
+         * They are cut off, because a restart would otherwise build on them.
+         */
+        void sync(Device device) throws IOException {
+            try {
+                device.force(open());
+            } catch (IOException failed) {
+                try {
+                    truncate(synced);
+                    written = synced;
+                } catch (IOException e) {
+                    failed.addSuppressed(e);
+                }
+                throw failed;
+            }
+            synced = written;
             if (!wasSynced) {
                 close(false); // Most files are written only once.
             }

@@ -1,0 +1,33 @@
+package org.kingcobra.bft.internal.storage.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.internal.storage.log.ReplicaFolder.GrowingFile;
+
+class GrowingFileTest {
+    @Test
+    void aRestartFindsNoByteOfAFailedSync(@TempDir Path folder) throws IOException {
+        Path path = folder.resolve("log");
+        GrowingFile file = new GrowingFile(path, 0);
+        file.write(UTF_8.encode("synced"));
+        file.sync();
+        file.extend(100);
+        file.write(UTF_8.encode(" and lost"));
+
+        assertThrows(
+                IOException.class,
+                () -> file.sync(channel -> {
+                    throw new IOException("Input/output error");
+                }));
+        file.close(false);
+
+        assertEquals("synced", Files.readString(path));
+    }
+}
