@@ -138,7 +138,7 @@ groups:
           summary: "Testimony: a scraped replica suspects replica {{ $labels.peer }}, without proof. Its log reports the reason."
       # A gateway or a Spring application reports this. A wrong answer that its client can prove becomes a conviction.
       - alert: KingCobraWrongAnswers
-        expr: delta(kingcobra_client_suspicions[15m]) > 0
+        expr: increase(kingcobra_client_wrong_answers_total[15m]) > 0
         labels: {severity: warning, evidence: testimony}
         annotations:
           summary: "Testimony: the client in {{ $labels.instance }} has seen wrong answers, without proof. Its log identifies the replica."

@@ -375,6 +375,12 @@ public interface Client extends AutoCloseable {
     @API(status = API.Status.EXPERIMENTAL)
     List<ReplicaFault> faults();
 
+    /** {@return the number of wrong answers that this client has seen without proof} It also counts those that {@link #faults} omits. */
+    @API(status = API.Status.EXPERIMENTAL)
+    default long wrongAnswers() {
+        return 0;
+    }
+
     /**
      * Reads the convictions that the group has recorded. The read is linearizable.
      *

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.metrics;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -24,6 +25,9 @@ public final class FaultMeters implements MeterBinder {
                 .register(registry);
         Gauge.builder("kingcobra.client.suspicions", () -> count(false))
                 .description("Wrong answers that this client has seen, and cannot prove")
+                .register(registry);
+        FunctionCounter.builder("kingcobra.client.wrong.answers", client, Client::wrongAnswers)
+                .description("All wrong answers without proof, including those that the client has not kept")
                 .register(registry);
     }
 

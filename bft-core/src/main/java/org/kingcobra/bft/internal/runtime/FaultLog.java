@@ -43,6 +43,7 @@ final class FaultLog {
             .arrayListValues()
             .build();
     private long bytes;
+    private final AtomicLong suspicions = new AtomicLong();
     private final AtomicLong unsigned = new AtomicLong();
 
     /** Each replica's last valid signature. All replies of a batch carry the same one, so it is checked once. */
@@ -66,6 +67,7 @@ final class FaultLog {
     }
 
     void add(ReplicaFault fault) {
+        suspicions.addAndGet(fault.isProof() ? 0 : 1);
         keep(fault);
         accuser.accept(fault);
     }
@@ -114,6 +116,7 @@ final class FaultLog {
                         + count(sender, Kind.ANSWERED_SOMETHING_ELSE)
                         + count(sender, Kind.UNSIGNED_ANSWER)
                 >= FAULTS_OF_A_KIND_MAX) {
+            suspicions.incrementAndGet();
             return; // Its further replies cost no signature check.
         }
         boolean isNonsense = SignedReplies.signerOfNonsense(
@@ -183,6 +186,11 @@ final class FaultLog {
             overloadLoggedNanos = now;
             LOG.warn("the group is overloaded, so {} {}", client, consequence);
         }
+    }
+
+    /** The number of wrong answers without proof, including those that it has not kept. */
+    long suspicions() {
+        return suspicions.get();
     }
 
     /** The number of answers that were dropped because no replica had signed them. */

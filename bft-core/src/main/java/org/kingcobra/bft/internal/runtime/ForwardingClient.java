@@ -65,6 +65,11 @@ public abstract class ForwardingClient implements UntypedClient {
     }
 
     @Override
+    public long wrongAnswers() {
+        return delegate.wrongAnswers();
+    }
+
+    @Override
     public void close() {
         delegate.close();
     }

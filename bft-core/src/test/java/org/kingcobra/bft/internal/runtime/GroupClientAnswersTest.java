@@ -151,6 +151,13 @@ class GroupClientAnswersTest {
         assertEquals(List.of("2 ANSWERED_SOMETHING_ELSE", "3 ANSWERED_SOMETHING_ELSE", "3 UNSIGNED_ANSWER"), faults());
         assertEquals(3, meters.get("kingcobra.client.suspicions").gauge().value());
         assertEquals(0, meters.get("kingcobra.client.faults").gauge().value());
+
+        for (int i = 0; i < 2 * FaultLog.FAULTS_OF_A_KIND_MAX; i++) {
+            client.receive(2, inOtherHistory(2, leaf));
+        }
+        assertEquals(
+                3 + 2 * FaultLog.FAULTS_OF_A_KIND_MAX,
+                meters.get("kingcobra.client.wrong.answers").functionCounter().count());
     }
 
     @Test

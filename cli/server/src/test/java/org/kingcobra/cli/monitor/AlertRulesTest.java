@@ -373,7 +373,7 @@ class AlertRulesTest {
     @ParameterizedTest
     @CsvSource({"0x10, ''", "0x5 1x4, WrongAnswers"})
     void aClientThatSeesAWrongAnswerWarns(String suspicions, String alerts) throws Exception {
-        add("kingcobra_client_suspicions", "job=\"shop\"", suspicions);
+        add("kingcobra_client_wrong_answers_total", "job=\"shop\"", suspicions);
         assertFiring("warning", alerts);
     }
 
