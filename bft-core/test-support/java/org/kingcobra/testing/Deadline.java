@@ -34,7 +34,7 @@ public final class Deadline implements LauncherSessionListener, TestExecutionLis
         long seconds = Long.getLong("kingcobra.deadline.seconds", isLong ? LONG_FORM_SECONDS : SECONDS);
         alarm.cancel(false);
         alarm = new CompletableFuture<TestIdentifier>().completeOnTimeout(test, seconds, TimeUnit.SECONDS);
-        var unused = alarm.thenAccept(Deadline::halt);
+        var _ = alarm.thenAccept(Deadline::halt);
     }
 
     @Override

@@ -66,7 +66,7 @@ final class Panels {
     }
 
     private int appealSeats(Pool pool) {
-        return appealSeatsByPool.computeIfAbsent(pool, unused -> assumptions.appealSeats(pool.size, pool.corruptMax));
+        return appealSeatsByPool.computeIfAbsent(pool, _ -> assumptions.appealSeats(pool.size, pool.corruptMax));
     }
 
     /** The corrupt count never falls during a case, because the arbiters that leave the roll may all be honest. */
@@ -138,8 +138,8 @@ final class Panels {
     }
 
     private int errorMillionths(Pool pool, int seats) {
-        Map<Integer, Integer> errorsBySeats = errorsByPoolAndSeats.computeIfAbsent(pool, unused -> new TreeMap<>());
-        return errorsBySeats.computeIfAbsent(seats, unused -> {
+        Map<Integer, Integer> errorsBySeats = errorsByPoolAndSeats.computeIfAbsent(pool, _ -> new TreeMap<>());
+        return errorsBySeats.computeIfAbsent(seats, _ -> {
             Rational error = assumptions.error(pool.size, pool.corruptMax, seats);
             return BigIntegerMath.divide(error.numerator().multiply(MILLION), error.denominator(), RoundingMode.CEILING)
                     .intValueExact();

@@ -1,6 +1,5 @@
 package org.kingcobra.market;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -209,8 +208,7 @@ final class TopicLog {
         PageBudget budget = PageBudget.ofAnswer(fetch.most());
         List<TopicMessage> page = budget.take(wanted, TopicMessage::body);
         return new MessagePage(
-                page,
-                budget.hasRoom() ? topic.nextNumber : Iterables.getLast(page).number() + 1);
+                page, budget.hasRoom() ? topic.nextNumber : page.getLast().number() + 1);
     }
 
     private static MapRange<NamedPosition, TopicMessage> from(

@@ -146,7 +146,7 @@ class AttackTest {
             storage = Services.unwrap(service, StateSpace.class).journal().storage();
             service.command(
                     Accuse.class,
-                    (unused, call) ->
+                    (_, call) ->
                             Offense.named("littering").ask(call, CourtFixture.key("suspect"), "Is this litter?", GOOD));
         }
     }

@@ -74,7 +74,7 @@ class CourtAssetTest {
     private static final ClientId TREASURY = Money.account(Court.TAG);
     private static final Buy ORDER = new Buy(GOODS, 20, "goods");
 
-    private enum Block {
+    enum Block {
         FROZEN,
         REVOKED
     }

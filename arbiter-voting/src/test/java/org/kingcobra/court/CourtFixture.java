@@ -304,7 +304,7 @@ final class CourtFixture {
     void assertSound() {
         assertEquals(harness.service(CourtService.class).liabilities(), ledger().balance(Money.account(Court.TAG)));
         assertEquals(List.of(), ledger().audit());
-        var unused = harness.restoredCopy();
+        var _ = harness.restoredCopy();
     }
 
     static void assertRefused(Enum<?> reason, Client client, Request<?> request) {

@@ -66,7 +66,7 @@ class CustomersTest {
     private static final TypeId REPORT = new TypeId(1);
     private static final long COINS = 10_000;
 
-    private enum Resource {
+    enum Resource {
         COINS,
         ORDERS,
         REQUEST_IDS,

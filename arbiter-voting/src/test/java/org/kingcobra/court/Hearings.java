@@ -67,7 +67,7 @@ final class Hearings {
         return new Hearings(
                 harness,
                 arbiters,
-                name -> clients.computeIfAbsent(name, unused -> harness.client(CourtFixture.identity(name))));
+                name -> clients.computeIfAbsent(name, _ -> harness.client(CourtFixture.identity(name))));
     }
 
     static Vote vote(boolean upholds) {

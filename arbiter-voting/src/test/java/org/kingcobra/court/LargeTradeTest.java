@@ -138,7 +138,7 @@ class LargeTradeTest {
         Trader next = scans.court.seller("next", 1_000);
         next.client.call(offer().withSizes(LARGEST));
         List<String> heard = new ArrayList<>();
-        var unused = new MarketClient(next.client)
+        var _ = new MarketClient(next.client)
                 .onRequests(SCANS, open -> heard.add(open.body().toStringUtf8()));
         scans.seller.client.call(new DeclineRequest(request, "busy"));
         assertEquals(List.of(ORDER), heard);

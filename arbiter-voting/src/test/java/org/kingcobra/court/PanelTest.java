@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -51,15 +52,15 @@ class PanelTest {
         "256, 333, 25.8, 61, 89, 139"
     })
     void errorsAndAppealsAreThoseOfTheTable(ArgumentsAccessor row) {
-        int size = row.getInteger(0);
-        int corruptPermille = row.getInteger(1);
+        int size = requireNonNull(row.getInteger(0));
+        int corruptPermille = requireNonNull(row.getInteger(1));
         BigDecimal percent = new PanelAssumptions(corruptPermille, 50)
                 .error(size, 5)
                 .times(Rational.of(100))
                 .toDecimal(new MathContext(3));
         assertEquals(row.getString(2), percent.toPlainString());
         for (int column = 0; column < 3; column++) {
-            int seats = row.getInteger(3 + column);
+            int seats = requireNonNull(row.getInteger(3 + column));
             assertEquals(
                     seats == 0 ? size : seats, new PanelAssumptions(corruptPermille, 50 * column).appealSeats(size));
         }

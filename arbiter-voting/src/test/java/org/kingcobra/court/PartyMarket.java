@@ -92,7 +92,7 @@ final class PartyMarket {
     }
 
     Client client(String name) {
-        return clients.computeIfAbsent(name, unused -> {
+        return clients.computeIfAbsent(name, _ -> {
             if (name.contains(" ")) {
                 new GroupAuthority(harness.client(name.substring(0, name.indexOf(' '))))
                         .permit(CourtFixture.identity(name));

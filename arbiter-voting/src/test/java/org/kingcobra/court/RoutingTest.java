@@ -175,7 +175,7 @@ class RoutingTest {
 
     @Test
     void aForgottenIdOfTheMarketsChoiceBlocksNoOwnId() {
-        var unused = declined(buyer, new Buy(GOODS, 3, "order"));
+        var _ = declined(buyer, new Buy(GOODS, 3, "order"));
         court.pass(Duration.ofDays(8));
         assertEquals(
                 RequestState.OPEN, now(buyer.order(court.seller("usual", 100))).state());

@@ -105,7 +105,7 @@ class SellersWithoutPlacesTest {
         MakeSuggestion suggestion = new MakeSuggestion("x".repeat(1_000));
         assertOnlyTheQuotaEnds(
                 MarketLimits.OPEN_SUGGESTIONS_PER_CLIENT,
-                unused -> group.client("eve").call(suggestion));
+                _ -> group.client("eve").call(suggestion));
         group.client("ann").call(suggestion);
     }
 

@@ -43,7 +43,7 @@ class QueueProperties {
     }
 
     /** One action of one client. The meaning of {@code number} depends on the action. */
-    private record Action(Kind kind, int client, int number) {}
+    record Action(Kind kind, int client, int number) {}
 
     private record Held(int client, long until) {}
 

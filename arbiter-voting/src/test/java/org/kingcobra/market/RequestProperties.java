@@ -52,7 +52,7 @@ class RequestProperties {
         READMIT
     }
 
-    private record Action(Kind kind, int buyer, int seller, int number) {}
+    record Action(Kind kind, int buyer, int seller, int number) {}
 
     /** The history so far, as a client sees it. */
     private static final class History {
@@ -106,8 +106,8 @@ class RequestProperties {
         /** The buyer mostly pays with free coins, and after a while starts again with its first coin. */
         private void request(Identity buyer, Identity seller, int number) {
             int first = number == 19 ? 1 : nextCoin.merge(buyer.id(), 3, Integer::sum) - 3;
-            int ofBuyer = 1 + first % (MarketBench.COINS_EACH - 2) + (buyer == BORIS ? MarketBench.COINS_EACH : 0);
-            List<CoinId> named = coins(ofBuyer, seller == SALLY ? 3 : 1);
+            int ofBuyer = 1 + first % (MarketBench.COINS_EACH - 2) + (buyer.equals(BORIS) ? MarketBench.COINS_EACH : 0);
+            List<CoinId> named = coins(ofBuyer, seller.equals(SALLY) ? 3 : 1);
             boolean isMerged = bench.ledger().owner(named.get(0)).isEmpty();
             PurchaseOrder order = bench.haircut(buyer, seller, isMerged ? List.of() : named);
             Answer<ServiceRequest> answer = bench.trader(buyer).request(order).join();

@@ -47,7 +47,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
 
     /** Warms up, then measures operations a second for a third of the warm-up's time. */
     public static double peak(Load load, Duration warmup) {
-        var unused = load.run(warmup.toNanos());
+        var _ = load.run(warmup.toNanos());
         return load.run(warmup.toNanos() / 3).perSecond();
     }
 
@@ -60,7 +60,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
                         EchoService.mount());
                 ProcessGroup processes = new ProcessGroup(server, ProcessSection.class, durability)) {
             benchRun.report("starting four processes");
-            var unused = processes.startAll();
+            var _ = processes.startAll();
             List<BenchRow> rows = new ArrayList<>();
             List<MeasuredSystem> near = systems("embedded-", durability, payloadBytes, embedded::client);
             List<MeasuredSystem> far =

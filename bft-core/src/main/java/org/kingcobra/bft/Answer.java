@@ -123,7 +123,7 @@ public record Answer<T>(
      * @return an answer with the same status, and the new value if this answer has a value
      */
     public <U> Answer<U> with(U other) {
-        return map(unused -> other);
+        return map(_ -> other);
     }
 
     /**

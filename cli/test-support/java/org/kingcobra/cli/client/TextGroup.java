@@ -65,7 +65,7 @@ final class TextGroup implements AutoCloseable {
     }
 
     Client client(String name) {
-        return clients.computeIfAbsent(name, unused -> group.client(Identities.wellKnown(name)));
+        return clients.computeIfAbsent(name, _ -> group.client(Identities.wellKnown(name)));
     }
 
     /** A further instance of the key. */

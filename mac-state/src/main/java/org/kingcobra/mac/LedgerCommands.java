@@ -43,7 +43,7 @@ public final class LedgerCommands {
          * @throws IllegalArgumentException if {@link Asset} rejects them
          */
         public DefineAsset {
-            var unused = new Asset(name, issuer, decimals.orElse(0), cap.orElse(1L));
+            var _ = new Asset(name, issuer, decimals.orElse(0), cap.orElse(1L));
         }
 
         /**

@@ -307,7 +307,8 @@ class AssetTest {
             }));
             return used[0];
         };
-        long alone = Math.max(steps.getAsLong(), steps.getAsLong());
+        long first = steps.getAsLong();
+        long alone = Math.max(first, steps.getAsLong());
         for (int i = 0; i < 60; i++) {
             cast.call(BOB, new DefineAsset("bob:dust" + i, BOB.id()));
             cast.call(BOB, new MintAmount(1, CAROL.id()).in("bob:dust" + i));

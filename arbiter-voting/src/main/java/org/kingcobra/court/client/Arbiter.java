@@ -107,7 +107,7 @@ public final class Arbiter {
         if (isStopped.get()) {
             return;
         }
-        var unused = CompletableFuture.completedFuture(new Attend())
+        var _ = CompletableFuture.completedFuture(new Attend())
                 .thenCompose(attend -> client.submit(attend))
                 .thenApply(Answer::orThrow)
                 .whenComplete((done, failure) -> {

@@ -100,7 +100,7 @@ public final class CourtReader {
             if (verdict.ground() instanceof Verdict.Alarm && verdict.offense().equals(Matter.DENIAL)) {
                 verdict.victim()
                         .ifPresent(buyer -> sellersByBuyer
-                                .computeIfAbsent(buyer, unused -> new TreeSet<>())
+                                .computeIfAbsent(buyer, _ -> new TreeSet<>())
                                 .add(verdict.accused()));
             }
         }

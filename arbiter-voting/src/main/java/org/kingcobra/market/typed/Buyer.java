@@ -82,7 +82,7 @@ final class Buyer {
         /** The first caller subscribes, and blocks for that. It holds no lock meanwhile. */
         CompletableFuture<Client.Subscription> subscribed() {
             if (!isStarted.getAndSet(true)) {
-                var unused = subscription.completeAsync(this::subscribe, Runnable::run);
+                var _ = subscription.completeAsync(this::subscribe, Runnable::run);
             }
             return subscription;
         }
@@ -110,7 +110,7 @@ final class Buyer {
 
         /** The trades of others can push an event out of the stream, but the market remembers the request. */
         private void lookUp(MessageId id, CompletableFuture<Answer<ServiceRequest>> end) {
-            var unused = CompletableFuture.completedFuture(new LookUpRequest(new RequestId(market.id(), id)))
+            var _ = CompletableFuture.completedFuture(new LookUpRequest(new RequestId(market.id(), id)))
                     .thenCompose(query -> market.client().submit(query))
                     .thenAccept(found -> found.value().ifPresent(this::noteEnd))
                     .whenComplete((done, failure) -> {
@@ -124,7 +124,7 @@ final class Buyer {
     private CompletableFuture<Answer<ServiceRequest>> orderAndWait(Order order) {
         Replies shared = join();
         return shared.subscribed()
-                .thenCompose(unused -> place(order, shared))
+                .thenCompose(_ -> place(order, shared))
                 .whenComplete((answer, failure) -> leave(shared));
     }
 
@@ -144,7 +144,7 @@ final class Buyer {
                 replies = null;
             }
         }
-        var unused = shared.subscription.thenAccept(Client.Subscription::close);
+        var _ = shared.subscription.thenAccept(Client.Subscription::close);
     }
 
     /** If the market refuses the id for its boot epoch, the refusal names one that it accepts. */

@@ -135,7 +135,7 @@ final class Seller {
         if (stopped.isDone()) {
             return;
         }
-        var unused = CompletableFuture.completedFuture(new ListOpenRequests(type.type(), market.id()))
+        var _ = CompletableFuture.completedFuture(new ListOpenRequests(type.type(), market.id()))
                 .thenCompose(query -> market.client().submit(query))
                 .thenCompose(open -> handleAll(open.orThrow())
                         .thenApply(done -> open.orThrow().size()))
@@ -238,7 +238,7 @@ final class Seller {
 
     private static void send(
             String task, Supplier<CompletableFuture<? extends Answer<?>>> command, Runnable onFailure) {
-        var unused = CompletableFuture.completedFuture(command)
+        var _ = CompletableFuture.completedFuture(command)
                 .thenCompose(sender -> sender.get().thenApply(answer -> (Answer<?>) answer))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {

@@ -121,7 +121,7 @@ public final class Subscriber implements AutoCloseable {
                             e);
                 }
                 isFailing = true;
-                var unused = Uninterruptibles.awaitUninterruptibly(closed, PAUSE_SECONDS, TimeUnit.SECONDS);
+                var _ = Uninterruptibles.awaitUninterruptibly(closed, PAUSE_SECONDS, TimeUnit.SECONDS);
             }
         }
     }

@@ -104,7 +104,7 @@ public final class Worker implements AutoCloseable {
      */
     public static Worker start(Client client, String queue, Options options, Handler handler) {
         // This changes nothing, because no item has the number 0. It makes a wrong name or a missing right fail here.
-        var unused = client.call(new GiveBackItems(queue, List.of(0L)));
+        var _ = client.call(new GiveBackItems(queue, List.of(0L)));
         Worker worker = new Worker(client, queue, options, handler);
         worker.loop.start();
         long millis = WorkerLoop.TICK.toMillis();

@@ -303,7 +303,7 @@ public final class WorkerLoop {
     private <R> void send(Command<R> command, Consumer<R> onDone, Runnable onFailure) {
         commandsInFlight++;
         actions.add(() -> {
-            var unused = CompletableFuture.completedFuture(command)
+            var _ = CompletableFuture.completedFuture(command)
                     .thenCompose(client::submit)
                     .thenApply(Answer::orThrow)
                     .whenComplete((answer, failure) -> update(() -> {

@@ -88,13 +88,13 @@ public final class BenchJvm implements AutoCloseable {
 
     /** An idle group uses the processor too. */
     public void stopGroups() {
-        var unused = ask(BenchJvmMain.STOP, 0);
+        var _ = ask(BenchJvmMain.STOP, 0);
     }
 
     private String ask(String request, long nanos) {
         CompletableFuture<Boolean> isAnswered = new CompletableFuture<Boolean>()
                 .completeOnTimeout(false, nanos + OVERTIME_NANOS_MAX, TimeUnit.NANOSECONDS);
-        var unused = isAnswered.thenAccept(inTime -> {
+        var _ = isAnswered.thenAccept(inTime -> {
             if (!inTime) {
                 process.destroyForcibly();
             }

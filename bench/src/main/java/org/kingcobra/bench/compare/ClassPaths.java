@@ -86,7 +86,7 @@ public final class ClassPaths {
             Files.createDirectories(target);
             try (FileChannel lock = FileChannel.open(
                     target.resolve("build.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-                var unused = lock.lock();
+                var _ = lock.lock();
                 if (isStale(module, jars)) {
                     notices.accept("building " + PEERS + ", which downloads about 100 MB once");
                     build(module, jars);

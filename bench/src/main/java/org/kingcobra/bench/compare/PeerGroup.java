@@ -64,7 +64,12 @@ final class PeerGroup implements MeasuredGroup {
             List<UnaryOperator<byte[]>> producers =
                     Stream.generate(connect).limit(clients).toList();
             byte[] item = new byte[ItemLoad.ITEM_BYTES];
-            return new ItemLoad(clients, producer -> producers.get(producer).apply(item), consumed);
+            return new ItemLoad(
+                    clients,
+                    producer -> {
+                        var _ = producers.get(producer).apply(item);
+                    },
+                    consumed);
         } else if (traffic != Traffic.CLOSED) {
             throw new LoadFailedException("expected a closed loop for a peer, got " + traffic);
         }

@@ -22,7 +22,7 @@ final class ProposalDelayer implements AutoCloseable {
                     && arguments[2] == Links.Topic.ORDER
                     && arguments[3] instanceof ByteString bytes
                     && isProposal(bytes)) {
-                var unused = timer.schedule(
+                var _ = timer.schedule(
                         () -> method.invoke(direct, arguments), GroupSpec.PROPOSAL_DELAY_MILLIS, TimeUnit.MILLISECONDS);
                 return null;
             }

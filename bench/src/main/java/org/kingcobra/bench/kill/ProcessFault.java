@@ -80,7 +80,7 @@ public record ProcessFault(Kind kind, int afterLeader, long awayMillis) {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(AWAY_MILLIS_MIN)); // The device settles.
         }
         int victim = (group.leader() + afterLeader) % ProcessGroup.REPLICAS;
-        var unused = load.lapPauseMillis();
+        var _ = load.lapPauseMillis();
         switch (kind) {
             case KILL, WIPE, DAMAGE -> group.kill(victim);
             case SIGSTOP -> group.signal(victim, "STOP");

@@ -22,7 +22,7 @@ public final class PacedLoad implements AutoCloseable {
         OpenLoop.Plan plan = new OpenLoop.Plan(
                 perSecond, Duration.ofNanos(Long.MAX_VALUE), shape.clients() * shape.outstanding(), BACKLOG_MAX);
         this.pacer = Pacer.start(plan, Runnable::run, (number, onEnd) -> {
-            var unused = target.send((int) (number % shape.clients())).whenComplete((answer, thrown) -> {
+            var _ = target.send((int) (number % shape.clients())).whenComplete((answer, thrown) -> {
                 if (thrown != null) {
                     failure = Pipeline.reasonOf(thrown);
                 }
@@ -48,7 +48,7 @@ public final class PacedLoad implements AutoCloseable {
     public void close() {
         pacer.stopArrivals();
         boolean isDrained = pacer.awaitDrained(pacer.elapsedNanos() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS_MAX));
-        var unused = lapPauseMillis();
+        var _ = lapPauseMillis();
         if (!isDrained) {
             throw new LoadFailedException("no answer for " + DRAIN_SECONDS_MAX + " s");
         }

@@ -66,7 +66,7 @@ public record Pipeline(Pipeline.Shape shape, Pipeline.Target target) implements 
             for (long sent = 0; sent < shape.outstanding() || System.nanoTime() - startNanos < nanos; sent++) {
                 take(free, 1);
                 long sentNanos = System.nanoTime();
-                var unused = target.send(client).whenComplete((answer, thrown) -> {
+                var _ = target.send(client).whenComplete((answer, thrown) -> {
                     if (thrown == null) {
                         latencies.recordValue(System.nanoTime() - sentNanos);
                         answers.increment();

@@ -139,6 +139,7 @@ public final class TextTable {
         text.append(format(format, columns).stripTrailing()).append('\n');
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // That annotation is not a dependency.
     private static String format(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }

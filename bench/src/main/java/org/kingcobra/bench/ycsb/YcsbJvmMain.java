@@ -51,7 +51,7 @@ public final class YcsbJvmMain {
         static DB connect(Properties properties, Path folder) {
             if (!properties.containsKey(KingCobraBinding.CONFIG)) {
                 GroupSpec spec = GroupSpec.of(GroupSpec.Kind.TLS, /* isSynced= */ true);
-                var unused = new TlsGroup(spec, folder, Services.mount(RecordStore::new));
+                var _ = new TlsGroup(spec, folder, Services.mount(RecordStore::new));
                 properties.setProperty(
                         KingCobraBinding.CONFIG,
                         folder.resolve(GroupConfig.FILE_NAME).toString());

@@ -37,7 +37,7 @@ final class PositionRow {
     /** The first call creates a missing table and row. If another instance is faster at that, it fails and can be repeated. */
     String read(String initial) {
         if (!hasExisted && selectOrCreateTable().isEmpty()) {
-            transactions.executeWithoutResult(unused ->
+            transactions.executeWithoutResult(_ ->
                     sql.update("insert into kingcobra_projection (name, event_position) values (?, ?)", name, initial));
             LOG.info("The projection {} has no stored position, so it begins at {}", name, initial);
         }
@@ -55,7 +55,7 @@ final class PositionRow {
             // Databases report a missing table in different ways, and not all have "if not exists".
             try {
                 transactions.executeWithoutResult(
-                        unused -> sql.execute(
+                        _ -> sql.execute(
                                 "create table kingcobra_projection (name varchar(100) not null primary key, event_position varchar(40) not null)"));
                 return Optional.empty();
             } catch (DataAccessException e) {
@@ -100,7 +100,7 @@ final class PositionRow {
     }
 
     private <T> T inTransaction(Supplier<T> work) {
-        return requireNonNull(transactions.execute(unused -> {
+        return requireNonNull(transactions.execute(_ -> {
             checkState(
                     TransactionSynchronizationManager.hasResource(source),
                     "the transaction manager does not manage the DataSource: pass a matching pair to SqlProjection.withDatabase");

@@ -244,7 +244,7 @@ class ProjectorTest {
 
         assertThrows(TimeoutException.class, () -> awaitRows(newGroup("another shop")));
         new TransactionTemplate(transactions)
-                .executeWithoutResult(unused -> assertThrows(IllegalStateException.class, () -> awaitRows(client)));
+                .executeWithoutResult(_ -> assertThrows(IllegalStateException.class, () -> awaitRows(client)));
     }
 
     @Test

@@ -140,7 +140,7 @@ class StarterIT {
         public void destroy() {
             IntStream.range(0, 100).forEach(each -> {
                 Client sender = each < 50 ? client : client.as(Identities.generate());
-                var unused = sender.submit(new Tally.Add(100));
+                var _ = sender.submit(new Tally.Add(100));
             });
         }
     }
@@ -163,7 +163,7 @@ class StarterIT {
 
         @PostMapping("/holdings")
         Holdings count(@RequestBody Holdings holdings) {
-            var unused = client.call(new Tally.Add(holdings.files().size()));
+            var _ = client.call(new Tally.Add(holdings.files().size()));
             return holdings;
         }
 
@@ -464,7 +464,7 @@ class StarterIT {
         String in = "kingcobra.embedded.replicas=1 kingcobra.embedded.folder=FOLDER/";
         try (ConfigurableApplicationContext lost = start(in + "old", OneService.class)) {
             assertEquals(7, RequestIds.call(lost.getBean(Client.class), "first", new Tally.Add(7)));
-            var unused = Backups.take(lost.getBean(ReplicaGroup.class), folder.resolve("backup"));
+            var _ = Backups.take(lost.getBean(ReplicaGroup.class), folder.resolve("backup"));
         }
 
         Identity authority = ApplicationKey.find(folder.resolve("old"), ApplicationKey.AUTHORITY_FILE)

@@ -146,7 +146,7 @@ public final class EventFeed<E> implements Client.Subscription {
             CompletableFuture<Reply> read = reading == null ? read(follower.request()) : reading;
             if (!read.isDone()) {
                 reading = read;
-                var unused = read.whenComplete((reply, failure) -> io.executor().accept(this::run));
+                var _ = read.whenComplete((reply, failure) -> io.executor().accept(this::run));
                 return;
             }
             reading = null;

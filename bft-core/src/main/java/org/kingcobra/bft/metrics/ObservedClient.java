@@ -76,7 +76,7 @@ final class ObservedClient extends InterceptingClient {
                 stop.run();
             } else {
                 // The first answer may overtake the schema. Only its observation waits, and not its caller.
-                var unused = lookUp.orTimeout(1, TimeUnit.SECONDS).whenComplete((done, timeout) -> stop.run());
+                var _ = lookUp.orTimeout(1, TimeUnit.SECONDS).whenComplete((done, timeout) -> stop.run());
             }
         };
     }

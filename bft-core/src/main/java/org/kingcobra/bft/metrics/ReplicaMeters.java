@@ -195,7 +195,7 @@ public final class ReplicaMeters implements MeterBinder {
         FunctionCounter.builder(
                         "kingcobra.party.thread.seconds",
                         metrics,
-                        unused -> time.get().toNanos() / 1e9)
+                        _ -> time.get().toNanos() / 1e9)
                 .description("Time that this replica's thread has worked for a party")
                 .tags(tags.and("party", party))
                 .register(registry);

@@ -177,7 +177,7 @@ public final class LeasedMap<K, V> {
     /** A handler may catch a refusal and go on, so only the first write can be refused. */
     private void putUnplaced(K key, V value, Invocation call) {
         entries.put(key, value);
-        var unused = call.withoutQuota(() -> {
+        var _ = call.withoutQuota(() -> {
             unplaced.put(key, call.client());
             return unplacedCounts.update(call.client(), 0, count -> count + 1);
         });

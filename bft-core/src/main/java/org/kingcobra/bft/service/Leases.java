@@ -235,7 +235,7 @@ final class Leases<K extends Comparable<K>> {
         Table<ClientId, ClientId, Long> ranks = TreeBasedTable.create();
         return leases.view().entrySet().stream().map(each -> {
             Lease lease = each.getValue();
-            long figure = ranks.row(lease.owner).computeIfAbsent(lease.sharer, unused -> rank.applyAsLong(lease));
+            long figure = ranks.row(lease.owner).computeIfAbsent(lease.sharer, _ -> rank.applyAsLong(lease));
             return new Standing<>(figure, lease, each.getKey());
         });
     }

@@ -84,7 +84,7 @@ final class ServiceSettings {
     }
 
     private NavigableMap<Integer, Long> versions(String name) {
-        return hashes.computeIfAbsent(name, unused -> new TreeMap<>());
+        return hashes.computeIfAbsent(name, _ -> new TreeMap<>());
     }
 
     /** The hashes, as a version has it. The caller may change the map. */

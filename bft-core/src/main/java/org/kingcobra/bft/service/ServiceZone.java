@@ -45,7 +45,7 @@ public final class ServiceZone {
     private final GroupSetting<PosixZoneRules> setting;
 
     ServiceZone(TypedService service, String name, int since, String rules) {
-        var unused = PosixZoneRules.parse(rules); // Its message says more than that of a setting.
+        var _ = PosixZoneRules.parse(rules); // Its message says more than that of a setting.
         this.service = service;
         this.name = name;
         this.since = since;
@@ -156,7 +156,7 @@ public final class ServiceZone {
      */
     public void setRules(String rules) {
         if (service.state().admitsWrite(name, since)) {
-            var unused = service.groupSettings().apply(new ChangeSetting(name, rules));
+            var _ = service.groupSettings().apply(new ChangeSetting(name, rules));
         }
     }
 

@@ -158,7 +158,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
         Map<Optional<Digest>, Map<Integer, SelfReport>> byHistory = new LinkedHashMap<>();
         voters().forEach(voter -> voter.report()
                 .ifPresent(report -> byHistory
-                        .computeIfAbsent(report.historyId(), unused -> new TreeMap<>())
+                        .computeIfAbsent(report.historyId(), _ -> new TreeMap<>())
                         .put(voter.id(), report)));
         return byHistory.values().stream()
                 .flatMap(reports -> Split.among(reports, size()).stream())

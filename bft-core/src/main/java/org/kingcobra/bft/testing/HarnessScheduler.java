@@ -172,7 +172,7 @@ final class HarnessScheduler {
         private CompletableFuture<T> unlessDone(long delayMicros, Runnable action) {
             cancelCallWhenDone();
             Task task = schedule(delayMicros, action);
-            var unused = whenComplete((result, thrown) -> HarnessScheduler.this.cancel(task));
+            var _ = whenComplete((result, thrown) -> HarnessScheduler.this.cancel(task));
             return this;
         }
     }

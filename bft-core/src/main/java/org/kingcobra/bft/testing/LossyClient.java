@@ -344,7 +344,7 @@ final class LossyClient implements UntypedClient, VirtualTime {
 
     private static String describe(int service, ByteString payload) {
         Optional<NamedRequest> named = service == NamedRequest.TAG ? NamedRequest.decode(payload) : Optional.empty();
-        return named.flatMap(unused -> NamedRequest.decode(payload, ExecuteOnce.class))
+        return named.flatMap(_ -> NamedRequest.decode(payload, ExecuteOnce.class))
                 .map(once -> describe(once.service(), once.payload()) + " (id " + once.id() + ")")
                 .or(() -> named.map(NamedRequest::name))
                 .orElse("call of service " + service);

@@ -105,7 +105,7 @@ public final class CausalGraph {
     }
 
     private Vertex declare(String name) {
-        return vertices.computeIfAbsent(name, unused -> new Vertex(NetEvent.of(name)));
+        return vertices.computeIfAbsent(name, _ -> new Vertex(NetEvent.of(name)));
     }
 
     /** Kahn's topological sort, one Lamport time after the other. */

@@ -121,7 +121,7 @@ final class ProofCheck {
         Reply reply = reply(envelope, entry.leaf());
         RequestedOperation sent = envelope.operations().get(0);
         Optional<UserRequest> user = UserRequest.verify(chain.groupId(), envelope.client(), sent, signatures)
-                .filter(unused -> !UserRequest.refusesDelivery(reply));
+                .filter(_ -> !UserRequest.refusesDelivery(reply));
         RequestedOperation asked = user.map(UserRequest::operation).orElse(sent);
         Optional<RequestedOperation> query = query(asked);
         Proven.Answered claim = unwrapped(new Proven.Answered(
@@ -143,7 +143,7 @@ final class ProofCheck {
     private static Proven.Answered unwrapped(Proven.Answered outer) {
         Optional<ExecuteOnce> once = outer.isQuery() ? Optional.empty() : outer.request(ExecuteOnce.class);
         Optional<Outcome> outcome = outer.reply().isDone()
-                ? once.flatMap(unused ->
+                ? once.flatMap(_ ->
                         RecordCodec.of(Outcome.class).tryDecode(outer.reply().result()))
                 : Optional.of(new Outcome(outer.reply(), false, outer.sequence(), outer.agreedTimeMicros()));
         if (once.isEmpty() || outcome.isEmpty()) {

@@ -50,7 +50,7 @@ class OpenFilesIT {
 
         public static void main(String[] arguments) throws InterruptedException {
             GroupConfig config = GroupConfig.load(Path.of(arguments[0], GroupConfig.FILE_NAME));
-            var unused = Replicas.join(config, 0, Chronicle.MOUNT).awaitStop();
+            var _ = Replicas.join(config, 0, Chronicle.MOUNT).awaitStop();
         }
     }
 
@@ -99,7 +99,7 @@ class OpenFilesIT {
 
         private static CompletableFuture<Boolean> write(FileStorage storage, String name) {
             CompletableFuture<Boolean> synced = new CompletableFuture<>();
-            var unused = storage.append(name, ByteString.copyFromUtf8(name));
+            var _ = storage.append(name, ByteString.copyFromUtf8(name));
             storage.sync(() -> synced.complete(true), synced::completeExceptionally);
             return synced;
         }

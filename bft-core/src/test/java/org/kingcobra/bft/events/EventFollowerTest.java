@@ -60,7 +60,7 @@ class EventFollowerTest {
         group.executeTogether(
                         ServiceHarness.identity("alice"),
                         NamedRequest.TAG,
-                        IntStream.range(0, count).mapToObj(unused -> write).toList())
+                        IntStream.range(0, count).mapToObj(_ -> write).toList())
                 .forEach(reply -> assertTrue(reply.isDone(), reply::toString));
     }
 

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.math;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -45,8 +46,8 @@ class CusumTest {
     @ParameterizedTest
     @CsvSource({"12, 97.1, 99.7, 4, 1.3, 12", "16, 92.5, 99.0, 5, 0.068, 0.69", "20, 84.8, 97.5, 6, 0.0037, 0.038"})
     void aMarkovChainGivesTheTableForSellers(ArgumentsAccessor row) {
-        Cusum test = seller(row.getInteger(0));
-        int alwaysCheating = row.getInteger(3);
+        Cusum test = seller(requireNonNull(row.getInteger(0)));
+        int alwaysCheating = requireNonNull(row.getInteger(3));
         assertEquals(row.getString(1), percent("%.1f", alarmWithin(test, 0.25, 50)));
         assertEquals(row.getString(2), percent("%.1f", alarmWithin(test, 0.25, 75)));
         assertEquals(0, alarmWithin(test, 1, alwaysCheating - 1));

@@ -14,6 +14,7 @@ import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A program of version 1 saves records to which version 2 has added a field. */
+@SuppressWarnings("SameNameButDifferent") // The two versions of a record share its name.
 class MissingFieldsTest {
     private static final class Old {
         record Contact(String name) {}

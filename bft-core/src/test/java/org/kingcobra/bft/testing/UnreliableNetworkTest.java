@@ -173,7 +173,7 @@ class UnreliableNetworkTest {
             Client client = each.pendingFutures().client("a");
             List<Long> answers = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
-                var unused = untilAnswered(client, client.submit(new Add()))
+                var _ = untilAnswered(client, client.submit(new Add()))
                         .thenAccept(answer -> answers.add(answer.orThrow()));
             }
             each.settle();
@@ -256,7 +256,7 @@ class UnreliableNetworkTest {
 
     private static String reportOf(TestEffort seeds) {
         UnreliableNetwork.SeededTest test = each -> {
-            var unused = RequestIds.submit(each.client("a"), "x", new Add());
+            var _ = RequestIds.submit(each.client("a"), "x", new Add());
             assertFalse(each.toString().contains("request lost"), "two\nlines");
         };
         return String.valueOf(assertThrows(

@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.StringLength;
 import org.kingcobra.bft.time.CausalGraph.Edge;
 
 class CausalGraphProperties {
-    private static final int EVENTS = 12;
+    static final int EVENTS = 12;
 
     @Property(tries = 200)
     void stampsEqualTheTransitiveClosureForAnyOrderOfTheInput(

@@ -73,7 +73,7 @@ class OwnershipTest {
 
     private Mount service(String name, Class<? extends Command<Done>> command) {
         return Services.mount(name, service -> {
-            service.action(command, (unused, call) -> handler.accept(call));
+            service.action(command, (_, call) -> handler.accept(call));
             service.on(ClosedRound.class, (round, call) -> {
                 heard.add(name + " " + round.channel() + " "
                         + round.value().orElseThrow().estimate());

@@ -117,7 +117,7 @@ class ReplayProperties {
     private static List<SensorAccused> sorted(List<SensorAccused> accused) {
         return accused.stream()
                 .sorted(Comparator.comparing(SensorAccused::sensor)
-                        .thenComparing(SensorAccused::round)
+                        .thenComparingLong(SensorAccused::round)
                         .thenComparing(SensorAccused::kind))
                 .toList();
     }

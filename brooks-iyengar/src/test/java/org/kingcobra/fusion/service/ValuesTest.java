@@ -171,7 +171,7 @@ class ValuesTest {
     void theOldAlarmOfARecoveredSensorDoesNotHideABrokenOneFromTheOwner() {
         create(rules(3, 1, "0.5"));
         List<String> named = new ArrayList<>();
-        var unused = owner.on(AlarmRaised.class, ROOM, alarm -> named.addAll(alarm.sensors()));
+        var _ = owner.on(AlarmRaised.class, ROOM, alarm -> named.addAll(alarm.sensors()));
         for (int minute = 0; minute < 8; minute++) {
             round(minute < 4 ? "22" : "20", "20", minute < 4 ? "20" : "85");
         }

@@ -95,7 +95,7 @@ class ExplainAChargeIT {
                             && CommandRun.of("history", folder + "/history", config(), "--to-batch=" + batch)
                                             .status()
                                     == 0);
-            var unused = terminal.type("customer=" + alice.id().toHex() + " batch=" + batch);
+            var _ = terminal.type("customer=" + alice.id().toHex() + " batch=" + batch);
             TutorialPage.follow(
                     TutorialPage.section(PAGE, "Explain a charge")
                             .replace("Club --class-path club.jar", "'" + Club.class.getName() + "'"),

@@ -21,6 +21,7 @@ import org.kingcobra.server.KingCobra;
  * output when the status comes back. On SIGTERM it sends the name again, which interrupts the command.
  */
 final class ResidentJvm {
+    @SuppressWarnings("InlineFormatString") // It is too long for that.
     private static final String SCRIPT = """
             #!/usr/bin/env bash
             [[ " %s " != *" $1 "* ]] || exec bash '%s' "$@"
@@ -65,7 +66,7 @@ final class ResidentJvm {
 
     /** The argument is the test's process, which this one must not outlive. */
     public static void main(String[] arguments) {
-        var unused = ProcessHandle.of(Long.parseLong(arguments[0]))
+        var _ = ProcessHandle.of(Long.parseLong(arguments[0]))
                 .orElseThrow()
                 .onExit()
                 .thenRun(() -> Runtime.getRuntime().halt(1));

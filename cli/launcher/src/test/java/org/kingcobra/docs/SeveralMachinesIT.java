@@ -26,7 +26,7 @@ class SeveralMachinesIT {
             for (int id = 0; id < 4; id++) {
                 String replica = "replica --config group/group.yaml --id " + id;
                 background.execute(() -> {
-                    var unused = run(folder, replica);
+                    var _ = run(folder, replica);
                 });
             }
             assertTrue(expect(0, folder, "status --config group/group.yaml --wait 120 --timeout-ms 60000")

@@ -78,7 +78,7 @@ public final class StandInMaven {
     }
 
     private static boolean test() throws IOException {
-        var unused = loader();
+        var _ = loader();
         // This build's own filters and listeners must not see the reader's tests.
         LauncherConfig plain = LauncherConfig.builder()
                 .enablePostDiscoveryFilterAutoRegistration(false)

@@ -80,7 +80,7 @@ class WrongClientCodeTest {
             @SuppressWarnings("unchecked") // It is the answer to a release.
             <R> R callWithRetries(Client client, String id, Command<R> command, Consumer<Duration> sleep) {
                 if (command instanceof Release) {
-                    var unused = client.submit(command);
+                    var _ = client.submit(command);
                     return (R) Done.DONE;
                 }
                 return super.callWithRetries(client, id, command, sleep);

@@ -115,7 +115,7 @@ public enum FuzzTarget {
 
     /** Jazzer calls this first, so that the timeout of an input does not include the loading of classes. */
     public static void fuzzerInitialize() {
-        var unused = MESSAGE.decode(ByteString.EMPTY);
+        var _ = MESSAGE.decode(ByteString.EMPTY);
     }
 
     /** Jazzer calls this last. */
@@ -250,7 +250,7 @@ public enum FuzzTarget {
         BatchExecutor executor = FormatSamples.executor();
         FormatSamples.execute(executor, FormatSamples.ENVELOPE);
         BatchOutcome execution = FormatSamples.execute(executor, FormatSamples.envelope(service, payload, 2));
-        var unused = executor.read(service, payload);
+        var _ = executor.read(service, payload);
         Stream.concat(execution.failures().stream(), executor.takeFailures().stream())
                 .forEach(failure -> {
                     throw new AssertionError(failure.service() + " has thrown", failure.thrown());
@@ -263,7 +263,7 @@ public enum FuzzTarget {
 
     private static boolean link(int kind, ByteString payload) {
         try {
-            var unused = switch (kind) {
+            var _ = switch (kind) {
                 case 0 -> LinkCodec.readReply(payload);
                 case 1 -> LinkCodec.busy(ClientInstance.sole(FormatSamples.CLIENT.id()), payload);
                 default -> LinkCodec.report(payload);
@@ -290,7 +290,7 @@ public enum FuzzTarget {
 
     private static boolean text(ByteString bytes) {
         String text = bytes.toStringUtf8();
-        var unused = List.of(
+        var _ = List.of(
                 LegacyImport.of(bytes),
                 EventNetText.parseVertices(text),
                 EventNetText.parseEdges(text),
@@ -352,7 +352,7 @@ public enum FuzzTarget {
 
     private static boolean groupFile(Path file) {
         try {
-            var unused = GroupConfig.load(file);
+            var _ = GroupConfig.load(file);
             return true;
         } catch (GroupStartException e) {
             return false;

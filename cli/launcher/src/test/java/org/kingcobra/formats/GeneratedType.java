@@ -126,7 +126,7 @@ public record GeneratedType(String source, Class<?> older, Class<?> newer, Descr
 
     /** Loads the whole family while its files exist. */
     private static Class<?> withNest(Class<?> root) {
-        var unused = root.getNestMembers();
+        var _ = root.getNestMembers();
         return root;
     }
 

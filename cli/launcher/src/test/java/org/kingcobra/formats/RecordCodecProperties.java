@@ -123,7 +123,7 @@ class RecordCodecProperties {
             }
             assertEquals(each instanceof Optional, field.toProto().getProto3Optional());
             for (Object element : elements(each).orElse(List.of(each))) {
-                var unused = field.isRepeated()
+                var _ = field.isRepeated()
                         ? builder.addRepeatedField(field, single(element, field))
                         : builder.setField(field, single(element, field));
             }
@@ -255,7 +255,7 @@ class RecordCodecProperties {
 
     private static String failure(RecordCodec<?> codec, ByteString request) {
         try {
-            var unused = codec.decodeRequest(request, 1);
+            var _ = codec.decodeRequest(request, 1);
             return "";
         } catch (MalformedStateException e) {
             return String.valueOf(e.getMessage());
@@ -288,7 +288,7 @@ class RecordCodecProperties {
     static long allocatedBytes(BooleanSupplier work) {
         com.sun.management.ThreadMXBean threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
-        var unused = work.getAsBoolean();
+        var _ = work.getAsBoolean();
         return threads.getCurrentThreadAllocatedBytes() - before;
     }
 

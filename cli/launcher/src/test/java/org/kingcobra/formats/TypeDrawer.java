@@ -31,6 +31,8 @@ final class TypeDrawer {
                     + "LocalTime LocalDateTime OffsetTime OffsetDateTime Year YearMonth MonthDay ZoneOffset Period Currency "
                     + "com.google.protobuf.Type com.google.protobuf.DoubleValue com.google.protobuf.Duration com.google.protobuf.UInt32Value "
                     + "com.google.protobuf.DescriptorProtos.UninterpretedOption com.google.protobuf.DescriptorProtos.SourceCodeInfo");
+
+    @SuppressWarnings("InlineFormatString") // It is too long for that.
     private static final String HEAD = """
             package drawn.release%s;
             import com.google.protobuf.ByteString;

@@ -279,8 +279,7 @@ class InterruptedDisputeIT {
 
     private Client client(String name) {
         return clients.computeIfAbsent(
-                name,
-                unused -> Clients.connect(config(), config().identity(name), ClientOptions.DEFAULT.withTimeout(WAIT)));
+                name, _ -> Clients.connect(config(), config().identity(name), ClientOptions.DEFAULT.withTimeout(WAIT)));
     }
 
     private Litigant litigant(String name) {

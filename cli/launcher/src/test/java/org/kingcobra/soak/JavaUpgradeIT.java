@@ -279,7 +279,7 @@ class JavaUpgradeIT {
     }
 
     private Client client(String name) {
-        return clients.computeIfAbsent(name, unused -> {
+        return clients.computeIfAbsent(name, _ -> {
             GroupConfig config = GroupConfig.load(groupFile);
             Identity key = name.equals(GroupConfig.AUTHORITY) ? config.identity(name) : Identities.generate();
             return Clients.connect(config, key, ClientOptions.DEFAULT.withTimeout(WAIT));

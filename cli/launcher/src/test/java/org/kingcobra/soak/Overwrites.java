@@ -76,7 +76,7 @@ final class Overwrites {
         byte[] data = new byte[ROWS_PER_COMMAND * VersionedRows.ROW_BYTES];
         random.nextBytes(data);
         long start = System.nanoTime();
-        var unused = client.submit(new Overwrite(keys, ByteString.copyFrom(data)))
+        var _ = client.submit(new Overwrite(keys, ByteString.copyFrom(data)))
                 .thenAccept(answer -> recordAnswer(keys, answer.orThrow().all(), System.nanoTime() - start))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {

@@ -84,6 +84,7 @@ final class FixtureWriter {
             delta bank fuse cellar ROUND
             """;
 
+    @SuppressWarnings("InlineFormatString") // It is too long for that.
     private static final String README = """
             Release %d of KingCobra has written these files with Java %d. Never change them.
             The keys protect nothing, and the password of the parties' key files is throwaway.

@@ -33,7 +33,7 @@ class LedgerOfReleaseOneIT {
 
     private static ReplicaGroup upgraded(Path folder, int freezes) throws IOException {
         try (ReleaseJvm first = ReleaseJvm.of(PublishedRelease.all().get(0))) {
-            var unused = first.succeed(ReleaseJvm.program(EmbeddedBank.class), folder, freezes);
+            var _ = first.succeed(ReleaseJvm.program(EmbeddedBank.class), folder, freezes);
         }
         return EmbeddedBank.start(folder);
     }

@@ -87,7 +87,7 @@ class PublishedReleasesIT {
             group.start(old);
             String delivered = order.apply("noon");
             String open = order.apply("night");
-            run.apply("bolt bob reply " + delivered + " Mittag");
+            var _ = run.apply("bolt bob reply " + delivered + " Mittag");
             group.halt(current, current.number);
             group.start(current);
 
@@ -98,12 +98,12 @@ class PublishedReleasesIT {
                     current.run(group.client("bolt bob reply " + open + " " + "x".repeat(4_097)))
                             .err());
             long balance = Long.parseLong(run.apply("bolt bob balance"));
-            run.apply("bolt bob reply " + open + " Nacht");
-            run.apply("acme alice accept " + open);
-            run.apply("acme alice accept " + delivered);
+            var _ = run.apply("bolt bob reply " + open + " Nacht");
+            var _ = run.apply("acme alice accept " + open);
+            var _ = run.apply("acme alice accept " + delivered);
             // Bob gets both prices of 11, and the warranty of 22 that he has locked before the switch.
             assertEquals(balance + 44, Long.parseLong(run.apply("bolt bob balance")));
-            run.apply("bolt bob concede 2");
+            var _ = run.apply("bolt bob concede 2");
             assertContains("outcome=CONCEDED", run.apply("acme alice verdicts 2"));
             assertContains("text=\"dawn\"", run.apply("bolt bob show " + order.apply("dawn")));
         }

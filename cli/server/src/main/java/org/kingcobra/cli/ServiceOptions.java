@@ -218,7 +218,7 @@ public final class ServiceOptions {
                             ? Services.mount(name.get(), define, groupSettings)
                             : Services.mount(define, groupSettings));
         } else if (StateMachine.class.isAssignableFrom(type)) {
-            var unused = instance(type);
+            var _ = instance(type);
             others.add(Mount.of(() -> (StateMachine) instance(type)));
         } else if (Supplier.class.isAssignableFrom(type)) {
             addAll(((Supplier<?>) instance(type)).get());

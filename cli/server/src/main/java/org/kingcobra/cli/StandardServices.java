@@ -341,7 +341,7 @@ public final class StandardServices {
         Mount usual = setting(
                 settings, REQUEST_ID_SECONDS, seconds -> IdempotencyService.mount(Map.of(REQUEST_ID_SECONDS, seconds)));
         return settings.containsKey(IdempotencyService.BUDGET_SETTING)
-                ? setting(settings, IdempotencyService.BUDGET_SETTING, unused -> IdempotencyService.mount(settings))
+                ? setting(settings, IdempotencyService.BUDGET_SETTING, _ -> IdempotencyService.mount(settings))
                 : usual;
     }
 

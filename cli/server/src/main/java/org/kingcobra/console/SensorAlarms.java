@@ -23,7 +23,7 @@ record SensorAlarms(ConsoleSnapshot snapshot, KeyNames names) {
 
     Optional<Html> card() {
         return sentence()
-                .map(unused -> Html.of(
+                .map(_ -> Html.of(
                         "<div class='card statistics' id='sensor-alarms'><h2><span class='kind'>Sensor alarms</span><span class='total'><b>{}</b> alarmed</span></h2>"
                                 + "<p class='meaning'>{}</p><div class='offense'>{}<small>{}</small></div></div>\n",
                         Html.number(count()),

@@ -127,7 +127,8 @@ record SensorSection(ServiceHealth health, KeyNames names) {
                 .boxed()
                 .sorted(Comparator.<Integer, Boolean>comparing(
                                 index -> !records.get(index).contract().isAlarmed())
-                        .thenComparing(index -> -records.get(index).contract().score()))
+                        .thenComparingInt(
+                                index -> -records.get(index).contract().score()))
                 .limit(most)
                 .map(index -> sensor(
                         config.sensor(index),

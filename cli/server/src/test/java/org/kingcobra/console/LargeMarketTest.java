@@ -154,7 +154,7 @@ class LargeMarketTest {
     }
 
     private Client client(String name) {
-        return clients.computeIfAbsent(name, unused -> connector.apply(ServiceHarness.identity(name)));
+        return clients.computeIfAbsent(name, _ -> connector.apply(ServiceHarness.identity(name)));
     }
 
     private Client seller(ClientId key) {

@@ -57,7 +57,7 @@ class BootJarRecoveryIT {
         try (LoopbackGroup group = start(config, jar)) {
             group.awaitReady();
             assertEquals(7, add(config, "first"));
-            var unused = Backups.take(config, config.identity("authority"), backup);
+            var _ = Backups.take(config, config.identity("authority"), backup);
         }
 
         ClassLoader own = Thread.currentThread().getContextClassLoader();

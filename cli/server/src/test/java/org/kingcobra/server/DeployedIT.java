@@ -27,7 +27,7 @@ class DeployedIT {
 
     private static void run(String part, Path folder) throws IOException, InterruptedException {
         String archive = System.getProperty("kingcobra.archive");
-        var unused = PrivilegedScript.pass(
+        var _ = PrivilegedScript.pass(
                 new ProcessBuilder("src/test/sh/deployed.sh", part, archive, folder.toString()), folder);
     }
 }

@@ -38,7 +38,7 @@ final class ParticipantKeys {
     }
 
     Identity identity(String name) {
-        return identities.computeIfAbsent(name, unused -> {
+        return identities.computeIfAbsent(name, _ -> {
             Identity identity = identity(population, name);
             names.put(identity.id(), name);
             return identity;
@@ -58,7 +58,7 @@ final class ParticipantKeys {
     }
 
     Client client(String name) {
-        return clients.computeIfAbsent(name, unused -> host.clients().apply(identity(name)));
+        return clients.computeIfAbsent(name, _ -> host.clients().apply(identity(name)));
     }
 
     /** The authority is also the mint. */

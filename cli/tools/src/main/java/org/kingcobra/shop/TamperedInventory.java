@@ -8,6 +8,6 @@ import org.kingcobra.bft.service.Definition;
  */
 public final class TamperedInventory {
     public TamperedInventory(Definition service) {
-        var unused = new Inventory(service.guardedBy(call -> call.require(false, Inventory.Refusal.OUT_OF_STOCK)));
+        var _ = new Inventory(service.guardedBy(call -> call.require(false, Inventory.Refusal.OUT_OF_STOCK)));
     }
 }

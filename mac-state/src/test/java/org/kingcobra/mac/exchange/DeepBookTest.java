@@ -2,7 +2,6 @@ package org.kingcobra.mac.exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -46,7 +45,7 @@ class DeepBookTest {
             delta.call(new PlaceOrder("A", Side.BUY, price, 1, Validity.GOOD_TILL_CANCELED));
         }
 
-        LimitOrder last = Iterables.getLast(acme.call(new OrdersOf("A", Side.BUY, 0)));
+        LimitOrder last = acme.call(new OrdersOf("A", Side.BUY, 0)).getLast();
         delta.call(new CancelOrder(last.id()));
         List<LimitOrder> rest = acme.call(new OrdersAfter(last));
         assertEquals(List.of(3L, 2L, 1L), rest.stream().map(LimitOrder::price).toList());

@@ -115,7 +115,7 @@ public final class CommandSequence {
         stage.run(seed, number);
         // jqwik runs coverage checks after the last try. Their label needs a value
         // (findings/jqwik-coverage-needs-a-collected-value.sh).
-        Statistics.label("sequences").collect("passed").coverage(unused -> stage.finish());
+        Statistics.label("sequences").collect("passed").coverage(_ -> stage.finish());
     }
 
     @Override

@@ -129,7 +129,7 @@ final class FaultyLinks implements AutoCloseable {
 
     private void schedule(long delayMicros, Runnable action) {
         try {
-            var unused = thread.schedule(() -> run(action), delayMicros, TimeUnit.MICROSECONDS);
+            var _ = thread.schedule(() -> run(action), delayMicros, TimeUnit.MICROSECONDS);
         } catch (RejectedExecutionException e) {
             return; // The group has ended.
         }

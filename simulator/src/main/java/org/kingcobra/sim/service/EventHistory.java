@@ -51,7 +51,7 @@ final class EventHistory {
     @SuppressWarnings("unchecked") // The codec of that type has decoded them.
     <E> List<E> first(int count, Class<E> type) {
         List<Event> events = byName.get(declaredName(type));
-        List<Object> values = decoded.computeIfAbsent(type, unused -> new ArrayList<>());
+        List<Object> values = decoded.computeIfAbsent(type, _ -> new ArrayList<>());
         int end = events.size();
         while (end > 0 && events.get(end - 1).position >= count) {
             end--;

@@ -144,6 +144,6 @@ final class GeneratedIds {
                 .max(Comparator.comparing((Source source) -> relation(source, asked))
                         .thenComparing(source -> !source.step().isScripted())
                         .thenComparing(source -> source.part().label().isId())
-                        .thenComparing(source -> -source.position()));
+                        .thenComparingInt(source -> -source.position()));
     }
 }

@@ -75,7 +75,7 @@ class SequenceStageTest extends ReportFixture {
     /** Within {@code assertThrows}, JUnit would cut the stack trace of an invariant's assertion, which the report shows. */
     private static String failure(SimRuns runs) {
         try {
-            var unused = runs.run();
+            var _ = runs.run();
         } catch (AssertionError e) {
             return String.valueOf(e.getMessage());
         }

@@ -93,7 +93,7 @@ class AttackTableTest {
             for (Method method : scenarios.getDeclaredMethods()) {
                 Optional.ofNullable(method.getAnnotation(Attack.class)).ifPresent(attack -> {
                     for (String id : attack.value()) {
-                        played.computeIfAbsent(id, unused -> new TreeSet<>())
+                        played.computeIfAbsent(id, _ -> new TreeSet<>())
                                 .add(scenarios.getSimpleName() + "#" + method.getName());
                     }
                 });

@@ -55,7 +55,7 @@ class ValueGeneratorTest {
 
     static final class Empty {
         Empty(Definition service) {
-            var unused = service.cell("nothing", Integer.class, 0);
+            var _ = service.cell("nothing", Integer.class, 0);
         }
     }
 

@@ -224,7 +224,7 @@ class YearsOfBusinessIT {
     }
 
     private Client as(String name) {
-        return clients.computeIfAbsent(name, unused -> group.client(Identities.wellKnown(name)));
+        return clients.computeIfAbsent(name, _ -> group.client(Identities.wellKnown(name)));
     }
 
     private static ClientId key(String name) {

@@ -178,7 +178,7 @@ public final class LoadGenerator {
         if (!warmup.isZero()) {
             double perSecond = rates.isEmpty() ? SWEEP_WARMUP_PER_SECOND : Collections.max(rates);
             int slots = rates.isEmpty() ? Math.min(concurrency, SWEEP_WARMUP_CONCURRENCY) : concurrency;
-            var unused = generate(new OpenLoop.Plan(perSecond, warmup, slots, WARMUP_BACKLOG_MAX), monitor);
+            var _ = generate(new OpenLoop.Plan(perSecond, warmup, slots, WARMUP_BACKLOG_MAX), monitor);
         }
     }
 
@@ -209,7 +209,7 @@ public final class LoadGenerator {
             while (awaitInterval(pacer, endNanos, deadlineNanos)) {
                 if (monitor.isCancelled()) {
                     pacer.stopArrivals();
-                    var unused = pacer.awaitDrained(pacer.elapsedNanos() + INTERVAL_NANOS);
+                    var _ = pacer.awaitDrained(pacer.elapsedNanos() + INTERVAL_NANOS);
                     break;
                 }
                 endInterval.run();

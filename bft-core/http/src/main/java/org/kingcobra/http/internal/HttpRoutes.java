@@ -37,8 +37,7 @@ final class HttpRoutes {
         byPath.forEach((path, entry) -> {
             String stream = "/" + entry.service() + "/events";
             if (entry.kind() == Kind.EVENT && !byPath.containsKey(stream)) {
-                streams.computeIfAbsent(stream, unused -> new TreeMap<>())
-                        .put(path.substring(stream.length() + 1), path);
+                streams.computeIfAbsent(stream, _ -> new TreeMap<>()).put(path.substring(stream.length() + 1), path);
             }
         });
     }
@@ -86,8 +85,8 @@ final class HttpRoutes {
     /** The answer or the event of a path as JSON. It is empty if the bytes do not fit this version. */
     Optional<String> decode(String path, ByteString bytes) {
         return Optional.ofNullable(byPath.get(path))
-                .flatMap(entry -> JsonDecoder.decoded(
-                        schema, bytes, unused -> entry.answer().orElse(entry.type())));
+                .flatMap(entry ->
+                        JsonDecoder.decoded(schema, bytes, _ -> entry.answer().orElse(entry.type())));
     }
 
     /** Whether the entry can be asked for with GET: an event, or a query whose fields fit into a URL's parameters. */

@@ -298,7 +298,7 @@ public final class JsonEncoder {
             case FLOAT -> out.writeFloatNoTag((float) inRange(Float.parseFloat(text), text));
             case DOUBLE -> out.writeDoubleNoTag(inRange(Double.parseDouble(text), text));
             case STRING -> {
-                var unused = Utf8.encodedLength(text); // It throws for half of a surrogate pair.
+                var _ = Utf8.encodedLength(text); // It throws for half of a surrogate pair.
                 out.writeStringNoTag(text);
             }
             case BYTES -> out.writeByteArrayNoTag(HexFormat.of().parseHex(text));

@@ -109,7 +109,7 @@ public final class RelayApi extends GatewayApi {
             CallScope scope = CallScope.current();
             Envelope envelope = accepted(body);
             String name = isObserved() ? nameOf(envelope.operations().get(0)) : "";
-            var unused = labels.lookUp(name);
+            var _ = labels.lookUp(name);
             try {
                 return HttpApi.response(HttpResponseStatus.OK, HttpApi.RECEIPT, receipt(envelope, scope));
             } finally {
@@ -164,7 +164,7 @@ public final class RelayApi extends GatewayApi {
     private boolean isServed(RequestedOperation operation) {
         if (operation.service() != CoreCommands.TAG) {
             return NamedRequest.decode(operation.payload(), ExecuteOnce.class)
-                    .filter(unused -> operation.service() == NamedRequest.TAG)
+                    .filter(_ -> operation.service() == NamedRequest.TAG)
                     .map(once -> isServed(once.service(), once.payload()))
                     .orElseGet(() -> isServed(operation.service(), operation.payload()));
         }

@@ -47,7 +47,7 @@ final class FourParties implements AutoCloseable {
     }
 
     Client party(String name) {
-        return clients.computeIfAbsent(name, unused -> connect(Identities.wellKnown(name)));
+        return clients.computeIfAbsent(name, _ -> connect(Identities.wellKnown(name)));
     }
 
     Client connect(Identity key) {

@@ -94,7 +94,7 @@ class RelayIT {
         bank = group.keyOf("bank");
         carrier = group.connect(group.keyOf("cargo"));
         relay = group.gateway(carrier, true, "notes");
-        var unused = group.party("acme").call(new Notes.Put("safe", "secret"));
+        var _ = group.party("acme").call(new Notes.Put("safe", "secret"));
     }
 
     @AfterAll

@@ -148,7 +148,7 @@ class TracingIT {
     @Test
     void aCallIsTheChildOfAPlainOpenTelemetrySpan() throws InterruptedException {
         Span parent = otel.spanBuilder("checkout").startSpan();
-        var unused = io.opentelemetry.context.Context.current()
+        var _ = io.opentelemetry.context.Context.current()
                 .with(parent)
                 .wrapSupplier(() -> client.call(PUT))
                 .get();

@@ -43,6 +43,7 @@ public final class Invariants {
      *
      * @throws BrokenInvariantError if the condition is false
      */
+    @SuppressWarnings("AnnotateFormatMethod") // That annotation is not a dependency.
     public static void check(boolean condition, String message, Object... values) {
         if (!condition) {
             throw new BrokenInvariantError(String.format(java.util.Locale.ROOT, message, values));

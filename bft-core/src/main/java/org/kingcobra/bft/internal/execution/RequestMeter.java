@@ -113,7 +113,7 @@ public final class RequestMeter {
     }
 
     private Series series() {
-        List<Series> sameName = byRequest.computeIfAbsent(request, unused -> new ArrayList<>());
+        List<Series> sameName = byRequest.computeIfAbsent(request, _ -> new ArrayList<>());
         for (int i = 0; i < sameName.size(); i++) {
             Series known = sameName.get(i);
             if (known.kind == kind && known.service.equals(service)) {

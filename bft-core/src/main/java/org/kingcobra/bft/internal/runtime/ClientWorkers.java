@@ -82,13 +82,12 @@ public final class ClientWorkers implements Executor {
 
     void later(Runnable task, long delayNanos) {
         unlessClosed(() -> {
-            var unused = timers.schedule(() -> guarded(task), delayNanos, TimeUnit.NANOSECONDS);
+            var _ = timers.schedule(() -> guarded(task), delayNanos, TimeUnit.NANOSECONDS);
         });
     }
 
     public void every(Runnable task, long periodMillis) {
-        var unused =
-                timers.scheduleWithFixedDelay(() -> guarded(task), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        var _ = timers.scheduleWithFixedDelay(() -> guarded(task), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
     }
 
     private static boolean unlessClosed(Runnable submission) {

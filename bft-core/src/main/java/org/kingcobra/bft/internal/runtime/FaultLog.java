@@ -37,7 +37,7 @@ final class FaultLog {
     private final GroupAccess group;
     private final Consumer<ReplicaFault> accuser;
     private final ListMultimap<FaultKey, ReplicaFault> faults = MultimapBuilder.treeKeys(
-                    Comparator.comparing(FaultKey::replica)
+                    Comparator.comparingInt(FaultKey::replica)
                             .thenComparing(FaultKey::key)
                             .thenComparing(FaultKey::kind))
             .arrayListValues()

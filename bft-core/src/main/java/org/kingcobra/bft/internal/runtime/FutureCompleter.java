@@ -168,6 +168,7 @@ final class FutureCompleter {
     }
 
     /** Relieves a thread that has made no progress since the last check. */
+    @SuppressWarnings("ReferenceEquality") // It asks whether this is the same object.
     private void checkProgress() {
         boolean isStuck;
         synchronized (this) {

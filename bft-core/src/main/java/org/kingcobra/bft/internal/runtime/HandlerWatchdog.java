@@ -206,7 +206,7 @@ public final class HandlerWatchdog implements HandlerObserver {
         RESERVE.updateAndGet(kept -> kept == null ? new byte[RESERVE_BYTES] : kept);
         timer = Executors.newSingleThreadScheduledExecutor(
                 ClientWorkers.named("watchdog-" + subject.replace(' ', '-')));
-        var unused = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(this::onSecond), 1, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(this::onSecond), 1, 1, TimeUnit.SECONDS);
         var unusedCheck = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(check), 1, 1, TimeUnit.SECONDS);
     }
 
@@ -262,7 +262,7 @@ public final class HandlerWatchdog implements HandlerObserver {
     private Usage usageOf(Running now) {
         Optional<Breaker> inBatch = now.run().filter(run -> run.batch() > 0);
         inBatch.ifPresent(run -> ofBatch.keySet().removeIf(other -> other.batch() != run.batch()));
-        return inBatch.map(run -> ofBatch.computeIfAbsent(run, unused -> new Usage()))
+        return inBatch.map(run -> ofBatch.computeIfAbsent(run, _ -> new Usage()))
                 .orElse(ofSingleRun);
     }
 }

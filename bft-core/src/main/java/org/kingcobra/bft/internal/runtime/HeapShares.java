@@ -111,6 +111,7 @@ public record HeapShares(long heapBytes, int replicas) {
         }
 
         /** Takes the bytes as soon as they are free. Returns false on a timeout, or if the client has ended. */
+        @SuppressWarnings("ReferenceEquality") // It asks whether this is the same object.
         synchronized boolean take(long bytes, long timeoutNanos, BooleanSupplier hasEnded) throws InterruptedException {
             if (tryTake(bytes)) {
                 return true;

@@ -137,7 +137,7 @@ public final class Inbox {
         lock.lock();
         try {
             RoundRobinQueues<ClientId, Arrival> queue = queues.computeIfAbsent(
-                    input.from(), unused -> new RoundRobinQueues<>(arrival -> memoryBytes(arrival.input())));
+                    input.from(), _ -> new RoundRobinQueues<>(arrival -> memoryBytes(arrival.input())));
             long bytes = memoryBytes(input);
             boolean isOfClients = isOfClients(input.from());
             List<Input> dropped = List.of();

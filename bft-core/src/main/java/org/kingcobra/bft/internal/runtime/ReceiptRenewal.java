@@ -33,7 +33,7 @@ final class ReceiptRenewal {
                     .toList();
             Semaphore answers = new Semaphore(0);
             for (int voter : asked) {
-                var unused = group.attest(voter, old.head())
+                var _ = group.attest(voter, old.head())
                         .completeOnTimeout(ByteString.EMPTY, roundMillis - pauseMillis, TimeUnit.MILLISECONDS)
                         .thenAccept(signature -> {
                             signatures.put(voter, signature);

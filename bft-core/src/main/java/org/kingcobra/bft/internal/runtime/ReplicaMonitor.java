@@ -750,7 +750,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private VoterProgress progress(int replica) {
         VoterProgress known = progressByReplica.get(replica);
         if (known == null) {
-            known = progressByReplica.computeIfAbsent(replica, unused -> new VoterProgress());
+            known = progressByReplica.computeIfAbsent(replica, _ -> new VoterProgress());
             if (replica != replicaId) {
                 listeners.forEach(listener -> listener.peerKnown(replica));
             }

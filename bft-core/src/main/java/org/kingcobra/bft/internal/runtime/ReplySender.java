@@ -196,7 +196,7 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     public void subscribe(String topic, GroupAccess.EventSink sink) {
-        subscribers.compute(topic, (unused, sinks) -> {
+        subscribers.compute(topic, (_, sinks) -> {
             Set<GroupAccess.EventSink> all = sinks == null ? new CopyOnWriteArraySet<>() : sinks;
             all.add(sink);
             return all;
@@ -204,7 +204,7 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     public void unsubscribe(String topic, GroupAccess.EventSink sink) {
-        subscribers.computeIfPresent(topic, (unused, sinks) -> {
+        subscribers.computeIfPresent(topic, (_, sinks) -> {
             sinks.remove(sink);
             return sinks.isEmpty() ? null : sinks;
         });

@@ -76,7 +76,7 @@ public class CallFuture<T> extends CompletableFuture<T> {
     protected final void cancelCallWhenDone() {
         Cancellable source = call;
         if (source != null) {
-            var unused = whenComplete((result, failure) -> source.cancel(outcome -> {}));
+            var _ = whenComplete((result, failure) -> source.cancel(outcome -> {}));
         }
     }
 
@@ -130,7 +130,7 @@ public class CallFuture<T> extends CompletableFuture<T> {
             if (earlier != null) {
                 earlier.cancel(outcome);
             } else if (later != null) {
-                later.cancel(unused -> outcome.accept(new CancellationException(
+                later.cancel(_ -> outcome.accept(new CancellationException(
                         "the call was cancelled after its first step, which may have taken effect")));
             }
         }

@@ -69,7 +69,7 @@ public final class CodecCompiler {
         Compilable type = busy.poll();
         if (type != null) {
             type.compile();
-            usages.computeIfAbsent(type, unused -> new Usage()).isCompiled = true;
+            usages.computeIfAbsent(type, _ -> new Usage()).isCompiled = true;
         }
         if (usages.size() > CODECS_MAX) {
             usages.clear();

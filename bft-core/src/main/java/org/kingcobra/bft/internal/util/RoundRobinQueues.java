@@ -53,7 +53,7 @@ public final class RoundRobinQueues<K, T> {
     }
 
     public void add(K owner, T item) {
-        Fifo<T> fifo = byOwner.computeIfAbsent(owner, unused -> new Fifo<>());
+        Fifo<T> fifo = byOwner.computeIfAbsent(owner, _ -> new Fifo<>());
         long size = sizeOf.applyAsLong(item);
         fifo.items.add(item);
         fifo.length += size;
@@ -127,7 +127,7 @@ public final class RoundRobinQueues<K, T> {
     public void remove(K owner, T item) {
         Fifo<T> fifo = byOwner.get(owner);
         if (fifo != null && fifo.items.remove(item)) {
-            var unused = removed(owner, fifo, item);
+            var _ = removed(owner, fifo, item);
         }
     }
 

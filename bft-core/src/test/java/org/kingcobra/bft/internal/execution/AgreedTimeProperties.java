@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.GroupSize;
 
 /** Rule 12: agreed time is the maximum of itself and the (f+1)-th largest of the latest readings. */
 class AgreedTimeProperties {
-    private record Reading(int replica, long micros) {}
+    record Reading(int replica, long micros) {}
 
     private static final long SECOND = 1_000_000;
     private static final List<Integer> SIZES = List.of(1, 2, 3, 4, 5, 6, 7, 10);

@@ -32,7 +32,7 @@ class BatchExecutorProperties {
     private static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
     /** One envelope of a batch. */
-    private record Request(int client, int number, int floor, int kind, int value) {
+    record Request(int client, int number, int floor, int kind, int value) {
         byte[] envelope() {
             if (kind == 9) {
                 return new byte[] {(byte) value};

@@ -104,7 +104,7 @@ class BatchValidationTest {
             cache.checkAheadOn(checks -> {
                 rounds.add(checks.size());
                 checks.stream().limit(checksRun).forEach(check -> {
-                    var unused = check.getAsBoolean();
+                    var _ = check.getAsBoolean();
                 });
                 return new long[checks.size()];
             });

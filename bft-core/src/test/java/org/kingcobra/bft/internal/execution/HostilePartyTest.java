@@ -246,8 +246,7 @@ class HostilePartyTest {
         group.advance(Duration.ofDays(1));
         assertRefused(
                 "the party delta has all 3 places", () -> group.client("delta").call(new Lease()));
-        IntStream.range(0, SHARE_OF_PLACES)
-                .forEach(unused -> group.client("acme").call(new Lease()));
+        IntStream.range(0, SHARE_OF_PLACES).forEach(_ -> group.client("acme").call(new Lease()));
 
         as("delta").revoke(owners.get(0).id());
 
@@ -383,7 +382,7 @@ class HostilePartyTest {
         group.client("delta").call(new Repeat(599));
         group.client("delta").call(new Repeat(3_600));
         decide(authority -> authority.suspend("delta"));
-        IntStream.range(0, 12).forEach(unused -> group.advance(Duration.ofMinutes(10)));
+        IntStream.range(0, 12).forEach(_ -> group.advance(Duration.ofMinutes(10)));
         assertEquals(
                 List.of(12L, 2L, 2L),
                 Lists.transform(
@@ -461,7 +460,7 @@ class HostilePartyTest {
         as("delta").reinstate(lost.id());
         Identity backDoor = newClient("delta");
         Identity ofAcme = newClient("acme");
-        IntStream.range(0, 200).forEach(unused -> newClient("delta"));
+        IntStream.range(0, 200).forEach(_ -> newClient("delta"));
         rotateKeyOfDelta();
 
         assertEquals(203, as("renewed").permits().count());

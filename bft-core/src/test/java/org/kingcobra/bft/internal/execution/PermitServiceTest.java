@@ -216,7 +216,7 @@ class PermitServiceTest {
     void aDemotedOrRevokedViewerLosesItsViewAtOnce() {
         appoint("desk", Role.VIEWER);
         List<Counted> heard = new ArrayList<>();
-        var unused = group.client("desk").on(Counted.class, id("ada").toHex(), heard::add);
+        var _ = group.client("desk").on(Counted.class, id("ada").toHex(), heard::add);
         call("ada", new Count());
         call("acme", new AssignRole(id("desk"), Role.CLIENT));
         call("ada", new Count());

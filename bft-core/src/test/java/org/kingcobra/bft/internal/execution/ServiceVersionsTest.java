@@ -382,7 +382,7 @@ class ServiceVersionsTest {
     @Test
     void aCollectionWithoutANewVersionJoinsTheStateWhenItIsUsed() throws MalformedStateException {
         Mount gained = Mounts.of(Shop.TAG, "shop", space -> {
-            var unused = Shop.adding(space, 1);
+            var _ = Shop.adding(space, 1);
             var notes = space.map("notes", Codec.STRING, Codec.LONG);
             return (command, context) -> {
                 notes.put("tea", 1L);
@@ -418,7 +418,7 @@ class ServiceVersionsTest {
         Mount machine = Mount.of(() -> new Recorder(calls)).withVersions(1, 2);
         ServiceHarness harness = ServiceHarness.with(machine);
         harness.switchTo(machine.tag(), 1);
-        IntStream.range(0, 2).forEach(unused -> harness.execute(CLIENT, machine.tag(), ByteString.EMPTY));
+        IntStream.range(0, 2).forEach(_ -> harness.execute(CLIENT, machine.tag(), ByteString.EMPTY));
         harness.switchTo(machine.tag(), 2);
         harness.execute(CLIENT, machine.tag(), ByteString.EMPTY);
         harness.restoredCopy();

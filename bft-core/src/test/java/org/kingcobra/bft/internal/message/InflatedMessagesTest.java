@@ -99,7 +99,7 @@ class InflatedMessagesTest {
 
     private static void assertRefusedUnread(MessageLite.Builder message, Function<ByteString, Optional<?>> decoder) {
         ByteString bytes = message.build().toByteString();
-        var unused = decoder.apply(bytes); // Loads the classes.
+        var _ = decoder.apply(bytes); // Loads the classes.
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         boolean isDecoded = decoder.apply(bytes).isPresent();

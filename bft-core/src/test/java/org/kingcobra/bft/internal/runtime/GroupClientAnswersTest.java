@@ -81,7 +81,7 @@ class GroupClientAnswersTest {
     }
 
     private void pass(long millis) {
-        var unused = client.onTimer(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+        var _ = client.onTimer(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     private List<CoreCommandProto> coreCommands() throws InvalidProtocolBufferException {
@@ -204,7 +204,7 @@ class GroupClientAnswersTest {
 
     @Test
     void twoSidesOfEqualSizeAreBothSubmittedAndNeitherIsProvedFaulty() throws InvalidProtocolBufferException {
-        var unused = submit();
+        var _ = submit();
         answer(1, "false", 2, 3);
         answer(1, "true", 0, 1);
         assertEquals(List.of(0, 1, 2, 3), accused());
@@ -213,7 +213,7 @@ class GroupClientAnswersTest {
 
     @Test
     void theBelievedSideIsSubmittedIfItDoesNotBecomeAQuorumInTime() throws InvalidProtocolBufferException {
-        var unused = submit();
+        var _ = submit();
         answer(1_000, "false", 2, 3);
         answer(1, "true", 0);
         assertEquals(List.of(0), accused());
@@ -223,7 +223,7 @@ class GroupClientAnswersTest {
 
     @Test
     void aQuorumIsNotSubmittedAndProvesTheDissenterFaulty() throws InvalidProtocolBufferException {
-        var unused = submit();
+        var _ = submit();
         answer(1, "false", 3);
         answer(1, "true", 0, 1, 2);
         pass(500);
@@ -264,7 +264,7 @@ class GroupClientAnswersTest {
 
     @Test
     void aFalseClaimThatTheResultIsForgottenIsSubmittedToo() throws InvalidProtocolBufferException {
-        var unused = submit();
+        var _ = submit();
         answer(2, Reply.ended(CoreStatus.RESULT_FORGOTTEN, ByteString.EMPTY), 2, 3);
         answer(1, "true", 0, 1);
         assertEquals(List.of(0, 1, 2, 3), accused());

@@ -62,7 +62,7 @@ class GroupClientDeadlinesTest {
     }
 
     private void reachDeadlineOf(CallScope scope) {
-        var unused = client.onTimer(scope.startNanos() + TIMEOUT.toNanos());
+        var _ = client.onTimer(scope.startNanos() + TIMEOUT.toNanos());
     }
 
     private long envelopes() {
@@ -98,7 +98,7 @@ class GroupClientDeadlinesTest {
     @Test
     void eachCommandOfAnEnvelopeAndEachRetryHasItsOwnDeadline() {
         CallScope early = CallScope.current();
-        var unused = submit();
+        var _ = submit();
         var older = early.run(this::submit);
         var newer = submit();
         answer(1, Reply.DONE);
@@ -168,7 +168,7 @@ class GroupClientDeadlinesTest {
         var sent = submit();
         var queued = submit();
         sent.copy().cancel(false);
-        var unused = queued.thenApply(Reply::text).orTimeout(0, TimeUnit.SECONDS);
+        var _ = queued.thenApply(Reply::text).orTimeout(0, TimeUnit.SECONDS);
         Awaitility.await().until(queued::isCancelled);
         answer(1, Reply.DONE);
         assertEquals(Reply.DONE, sent.join());
@@ -182,7 +182,7 @@ class GroupClientDeadlinesTest {
         answer(1, Reply.DONE);
         assertTrue(chained.cancel(false));
         assertFalse(failureOf(chained) instanceof NotSentException);
-        var unused = submit();
+        var _ = submit();
         answer(2, Reply.ended(CoreStatus.RESULT_FORGOTTEN, ByteString.EMPTY));
         assertEquals(1, group.envelopes().get(2).operations().size());
         client.close();

@@ -155,7 +155,7 @@ class GroupClientNoticesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aReadIsOrderedIfReplicasDeclineItButNotIfTheyDeferIt(boolean declines) {
-        var unused = client.submitRead(1, QUERY);
+        var _ = client.submitRead(1, QUERY);
         ReadMark mark = new ReadMark(0, 6, 5);
         ReadResponse answer = declines ? ReadResponse.declined(mark) : ReadResponse.markOnly(mark);
         IntStream.range(0, 4)

@@ -99,7 +99,7 @@ class OverloadedGroupTest {
             contract.group.inspect(0, Chronicle.class, whileTheReplicaWaits -> {
                 Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> {
                     LongStream.rangeClosed(0, copies).forEach(copy -> contract.submitToAll(junk));
-                    var unused = untyped(client).submit(Chronicle.TAG, junk);
+                    var _ = untyped(client).submit(Chronicle.TAG, junk);
                     return client.isGroupOverloaded();
                 });
                 return true;

@@ -60,7 +60,7 @@ class RelayTest {
             ExecutorService threads = Executors.newCachedThreadPool();
             try {
                 for (Envelope envelope : envelopes.subList(0, most)) {
-                    var unused = threads.submit(() -> relay.send(envelope, CallScope.current()));
+                    var _ = threads.submit(() -> relay.send(envelope, CallScope.current()));
                 }
                 group.relayedCopies.acquire(4 * most);
                 assertThrows(NotSentException.class, () -> relay.send(envelopes.get(most), CallScope.current()));

@@ -225,7 +225,7 @@ class VerifierPoolTest {
         RunningReplica failing = start((signer, message, signature) -> {
             throw new UnsatisfiedLinkError("no provider");
         });
-        var unused = send(failing, Inbox.CLIENTS, envelopes(8));
+        var _ = send(failing, Inbox.CLIENTS, envelopes(8));
         await().atMost(ContractGroup.TIMEOUT).until(() -> !failing.isRunning());
         assertTrue(failing.stopReason().startsWith("a class does not load or link on this host (no provider)"));
         assertEquals(checkers.size(), checksOnThePool());

@@ -91,7 +91,7 @@ final class FaultsCommand extends Subcommand {
                     spec().commandLine(), "invalid options: expected a count, seconds and percent of at least 1");
         }
         try (ProcessGroup group = new ProcessGroup(KingCobra.class, ProcessSection.class, Durability.DURABLE)) {
-            var unused = group.startAll();
+            var _ = group.startAll();
             NumberedLoad numbers = new NumberedLoad(
                     Stream.generate(() -> group.client(Identities.generate(), ProcessSection.UNDER_FAULTS))
                             .limit(BenchRun.CLIENTS)

@@ -103,7 +103,7 @@ final class LoadRun {
     private void interrupt() {
         isInterrupted = true;
         if (hasBegun || options.startsGroup()) {
-            var unused = Uninterruptibles.awaitUninterruptibly(finished, EXIT_WAIT_MAX);
+            var _ = Uninterruptibles.awaitUninterruptibly(finished, EXIT_WAIT_MAX);
         }
     }
 

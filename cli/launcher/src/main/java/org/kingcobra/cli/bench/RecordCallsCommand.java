@@ -77,7 +77,7 @@ final class RecordCallsCommand extends Subcommand {
             var unusedInput = threads.submit(() -> System.in.transferTo(OutputStream.nullOutputStream()));
             for (int i = 0; i < writers + readers; i++) {
                 boolean writes = i < writers;
-                var unused = threads.submit(() -> repeat(writes ? writing : reading, writes), i);
+                var _ = threads.submit(() -> repeat(writes ? writing : reading, writes), i);
             }
             for (int i = 0; i <= writers + readers; i++) {
                 threads.take().get(); // The input ends first, unless a caller fails.

@@ -192,7 +192,7 @@ final class YcsbCommand extends Subcommand {
             GroupConfig group = keys == null ? loaded : loaded.withKeyFolder(keys);
             String name = identity;
             if (name != null) {
-                var unused = GroupFileOptions.checked(() -> group.identity(name));
+                var _ = GroupFileOptions.checked(() -> group.identity(name));
             }
         }
     }

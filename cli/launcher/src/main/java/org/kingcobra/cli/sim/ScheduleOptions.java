@@ -85,7 +85,7 @@ final class ScheduleOptions {
         Set<FaultKind> kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
         Schedules schedules =
                 new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys, geography);
-        var unused = UsageException.checked("invalid --geography: ", () -> Geography.of(geography, seed, replicas));
+        var _ = UsageException.checked("invalid --geography: ", () -> Geography.of(geography, seed, replicas));
         try {
             schedules.workload().ifPresent(name -> StandaloneWorkload.checkSupports(name, schedules.options()));
             return schedules;

@@ -32,7 +32,7 @@ final class ScheduleWorkers {
         try {
             CompletionService<Boolean> running = new ExecutorCompletionService<>(pool);
             for (int i = 0; i < threads; i++) {
-                var unused = running.submit(worker, true);
+                var _ = running.submit(worker, true);
             }
             for (int i = 0; i < threads; i++) {
                 running.take().get();

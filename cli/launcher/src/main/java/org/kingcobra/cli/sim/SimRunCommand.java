@@ -99,7 +99,7 @@ final class SimRunCommand extends Subcommand {
     /** A bug may crash the run or loop for ever, and the summary then never comes. So each suspect schedule is named at once. */
     private SimReport runWatched(Schedules generated, long number) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        var unused = ended.completeOnTimeout(false, OVERDUE_SECONDS, TimeUnit.SECONDS)
+        var _ = ended.completeOnTimeout(false, OVERDUE_SECONDS, TimeUnit.SECONDS)
                 .thenAccept(isInTime -> {
                     if (!isInTime) {
                         err().println("kingcobra: schedule " + number + " has run for " + OVERDUE_SECONDS

@@ -136,7 +136,7 @@ final class CallText {
             }
             return own.result()
                     .filter(answer -> !answer.fits(sent.answerHashes(), RecordCodec.NEWEST))
-                    .map(unused -> "answer");
+                    .map(_ -> "answer");
         });
     }
 
@@ -241,7 +241,7 @@ final class CallText {
     }
 
     private <T> Optional<T> typed(Class<T> type) {
-        return named.flatMap(unused -> NamedRequest.decode(request.payload(), type));
+        return named.flatMap(_ -> NamedRequest.decode(request.payload(), type));
     }
 
     private String paid(Payment payment) {
@@ -301,7 +301,7 @@ final class CallText {
                                         trail.isComplete()
                                                 ? "The trail reaches back to the mint."
                                                 : "The trail ends before the mint: its older payments are private."));
-        return lines;
+        return List.copyOf(lines);
     }
 
     private String doubleSpend(DoubleSpend evidence) {

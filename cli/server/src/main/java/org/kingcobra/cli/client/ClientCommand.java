@@ -301,7 +301,7 @@ public final class ClientCommand extends Subcommand {
     private Verb checked(String line) throws UsageException {
         try {
             Verb verb = Verb.of(line);
-            var unused = verb.asset(line);
+            var _ = verb.asset(line);
             boolean needsKey = (verb.arguments(line).isEmpty() && (verb == Verb.BALANCE || verb == Verb.BALANCES))
                     || !verb.isQuery();
             checkArgument(
@@ -364,7 +364,7 @@ public final class ClientCommand extends Subcommand {
             }
             Identity identity = ConnectionOptions.identity(config, name);
             ClientId key = identity.id();
-            statement.ifPresent(unused -> warn(
+            statement.ifPresent(_ -> warn(
                     isRecoverable
                             ? "with this consent, the party can replace the key, and so take all that the client owns"
                             : "without --recoverable, all that the client owns is lost if this key is lost"));

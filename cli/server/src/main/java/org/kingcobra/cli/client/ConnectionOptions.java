@@ -69,7 +69,7 @@ final class ConnectionOptions {
         GroupConfig config = config();
         String name = signer;
         if (name != null && !GroupFileOptions.checked(() -> config.keys().has(name))) {
-            var unused = identity(config, name); // It explains an unknown name, which must leave no file behind.
+            var _ = identity(config, name); // It explains an unknown name, which must leave no file behind.
         }
         return config.keyFolder().resolve((name == null ? "anonymous" : name) + ".token");
     }

@@ -236,7 +236,7 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
                 : trail.next()
                         .map(next -> "more-coin=" + next.coin().serial() + " more-from-payment=" + next.payment())
                         .or(() -> Optional.of("private=\"older payments belong to another client's account\"")
-                                .filter(unused -> !trail.isComplete()));
+                                .filter(_ -> !trail.isComplete()));
         return Plan.answered(Stream.concat(rows, end.stream()).collect(Collectors.joining("\n")));
     }
 

@@ -105,7 +105,7 @@ final class ConsoleFeed implements AutoCloseable {
     }
 
     ConsoleSite.Page page(String path, Map<String, String> parameters) {
-        var unused = probe.refresh();
+        var _ = probe.refresh();
         CompletableFuture<?> reported = status.refresh();
         await(path.equals("/") ? CompletableFuture.allOf(state.refresh(), reported) : state.refresh(), WAIT);
         OnDemandValue.Latest<ConsoleSnapshot> agreed = state.latest();
@@ -129,7 +129,7 @@ final class ConsoleFeed implements AutoCloseable {
         return client.submit(query)
                 .join()
                 .value()
-                .map(unused -> client.receipt(query).file());
+                .map(_ -> client.receipt(query).file());
     }
 
     /** The proof of a replica's conviction that the group still keeps. */

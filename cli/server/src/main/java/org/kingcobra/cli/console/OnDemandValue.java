@@ -27,7 +27,7 @@ final class OnDemandValue<T> {
     record Latest<T>(Optional<T> value, Optional<String> problem) {
         /** The value, unless it may be out of date. */
         Optional<T> current() {
-            return value.filter(unused -> problem.isEmpty());
+            return value.filter(_ -> problem.isEmpty());
         }
     }
 

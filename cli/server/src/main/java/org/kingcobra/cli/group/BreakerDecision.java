@@ -89,7 +89,7 @@ record BreakerDecision(BreakerPoll poll, Outcome outcome, List<Integer> distrust
                     "Premise: an absent voter has not voted."
                             + " Otherwise all voters may have voted for the narrower breaker, which then contradicts this one.");
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** How many keys have approved: the signers of a complete ruling in any response, or else as many as f+1 voters report. */

@@ -86,9 +86,9 @@ public final class InitCommand extends Subcommand {
             String choice = Objects.requireNonNullElse(standardServices, parties.isEmpty() ? "all" : "none");
             Map<String, String> all = withOwn(StandardServices.select(choice, StandardServices.settings(List.of())));
             if (!services.isEmpty()) {
-                var unused = services.checkedMounts(all, Optional.empty());
+                var _ = services.checkedMounts(all, Optional.empty());
             } else if (!settings.isEmpty()) {
-                var unused = StandardServices.mounts(all);
+                var _ = StandardServices.mounts(all);
             }
             return parties.isPresent() ? found(parties.get(), all) : bootstrapAlone(choice);
         } catch (IOException | IllegalArgumentException | GroupStartException e) {

@@ -19,7 +19,7 @@ final class ReleaseLines {
         status.replicas()
                 .forEach(replica -> replica.report()
                         .ifPresent(report -> byRelease
-                                .computeIfAbsent(report.release(), unused -> new ArrayList<>())
+                                .computeIfAbsent(report.release(), _ -> new ArrayList<>())
                                 .add(replica.id())));
         return switch (byRelease.size()) {
             case 0 -> "";

@@ -44,7 +44,7 @@ public final class RequestText {
     Optional<String> request(ByteString payload) {
         return NamedRequest.decode(payload)
                 .flatMap(request -> command(request.name())
-                        .flatMap(entry -> JsonDecoder.decoded(schema.get(), request.body(), unused -> entry.type()))
+                        .flatMap(entry -> JsonDecoder.decoded(schema.get(), request.body(), _ -> entry.type()))
                         .map(json -> request.name() + " " + json));
     }
 
@@ -52,7 +52,7 @@ public final class RequestText {
         return NamedRequest.decode(payload)
                 .flatMap(request -> command(request.name()))
                 .flatMap(entry -> JsonDecoder.decoded(
-                        schema.get(), reply.result(), unused -> entry.answer().orElseThrow()))
+                        schema.get(), reply.result(), _ -> entry.answer().orElseThrow()))
                 .orElseGet(() -> JsonDecoder.undecoded(reply.result()));
     }
 

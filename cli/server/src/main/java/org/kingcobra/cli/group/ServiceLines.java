@@ -37,9 +37,8 @@ final class ServiceLines {
         List<Integer> answering = List.copyOf(
                 Maps.filterValues(byReplica, services -> !services.isEmpty()).keySet());
         Map<String, Map<Integer, ServiceStatus>> byName = new TreeMap<>();
-        byReplica.forEach((replicaId, services) ->
-                services.forEach(service -> byName.computeIfAbsent(service.name(), unused -> new TreeMap<>())
-                        .put(replicaId, service)));
+        byReplica.forEach((replicaId, services) -> services.forEach(service ->
+                byName.computeIfAbsent(service.name(), _ -> new TreeMap<>()).put(replicaId, service)));
         List<String> settled = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         byName.forEach((name, reports) -> {

@@ -4,7 +4,6 @@ import com.google.common.base.Stopwatch;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
-import com.google.common.primitives.Ints;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -244,7 +243,7 @@ public final class StatusCommand extends Subcommand {
 
     /** A client's timeout includes its own handshakes, so a slow process needs a longer one. */
     private Duration readTimeout() {
-        return Duration.ofMillis(Ints.saturatedCast(timeoutMillis + 2 * longestPoll.toMillis()));
+        return Duration.ofMillis(Math.min(Integer.MAX_VALUE, timeoutMillis + 2 * longestPoll.toMillis()));
     }
 
     /** The record is advice here, so a failure to read it is a note. */

@@ -61,8 +61,8 @@ public record AuditedCall(
             Optional<ExecuteOnce> once = outer.request().service() == NamedRequest.TAG
                     ? NamedRequest.decode(outer.request().payload(), ExecuteOnce.class)
                     : Optional.empty();
-            Optional<Outcome> outcome = once.filter(unused -> call.reply().isDone())
-                    .flatMap(unused ->
+            Optional<Outcome> outcome = once.filter(_ -> call.reply().isDone())
+                    .flatMap(_ ->
                             RecordCodec.of(Outcome.class).tryDecode(call.reply().result()));
             boolean isRepeat = outcome.isPresent()
                     && outcome.get().isFinal()

@@ -175,17 +175,16 @@ public final class CallDecoder {
     private static Typed typed(
             ApiSchema schema, Map<String, ApiSchema.Entry> requests, NamedRequest named, Reply reply) {
         Optional<ApiSchema.Entry> entry = Optional.ofNullable(requests.get(named.name()))
-                .filter(unused -> reply.effective() || named.body().size() <= REFUSED_BYTES_MAX)
-                .filter(unused -> !reply.is(CoreStatus.MALFORMED_COMMAND) && !reply.is(CoreStatus.TYPES_DIFFER));
-        Optional<String> body =
-                entry.flatMap(known -> JsonDecoder.decoded(schema, named.body(), unused -> known.type()));
-        Optional<String> answer = entry.filter(unused -> reply.isDone())
+                .filter(_ -> reply.effective() || named.body().size() <= REFUSED_BYTES_MAX)
+                .filter(_ -> !reply.is(CoreStatus.MALFORMED_COMMAND) && !reply.is(CoreStatus.TYPES_DIFFER));
+        Optional<String> body = entry.flatMap(known -> JsonDecoder.decoded(schema, named.body(), _ -> known.type()));
+        Optional<String> answer = entry.filter(_ -> reply.isDone())
                 .flatMap(known -> JsonDecoder.decoded(
-                        schema, reply.result(), unused -> known.answer().orElseThrow()));
+                        schema, reply.result(), _ -> known.answer().orElseThrow()));
         return new Typed(
                 body.orElseGet(() -> bytes(named.body())),
                 answer.orElseGet(() -> explanation(reply)),
-                entry.filter(unused -> body.isPresent() && answer.isPresent()));
+                entry.filter(_ -> body.isPresent() && answer.isPresent()));
     }
 
     ShownRun show(long batch, ServiceEffect.Run run, Requester owner) {
@@ -232,7 +231,7 @@ public final class CallDecoder {
     private ShownEvent show(ServiceEffect.Event event) {
         String type = ReadEvents.nameOf(event.topic());
         String json = Optional.ofNullable(events.get(type))
-                .flatMap(known -> JsonDecoder.decoded(schema, event.payload(), unused -> known.type()))
+                .flatMap(known -> JsonDecoder.decoded(schema, event.payload(), _ -> known.type()))
                 .orElseGet(() -> bytes(event.payload()));
         return new ShownEvent(event.service(), type, subjectOf(event), json);
     }

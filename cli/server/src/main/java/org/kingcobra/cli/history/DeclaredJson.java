@@ -46,7 +46,7 @@ public final class DeclaredJson {
     }
 
     private String json(int type, ByteString bytes) {
-        return JsonDecoder.decoded(schema, bytes, unused -> type).orElseGet(() -> JsonDecoder.undecoded(bytes));
+        return JsonDecoder.decoded(schema, bytes, _ -> type).orElseGet(() -> JsonDecoder.undecoded(bytes));
     }
 
     @SuppressWarnings("unchecked") // The value is from the collection that declares this codec.

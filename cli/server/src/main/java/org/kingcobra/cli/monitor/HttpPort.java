@@ -119,11 +119,11 @@ public final class HttpPort implements AutoCloseable {
         connections.put(from, channel);
         Future<?> deadline = loop.schedule(
                 () -> {
-                    var unused = channel.close();
+                    var _ = channel.close();
                 },
                 CONNECTION_SECONDS_MAX,
                 TimeUnit.SECONDS);
-        var unused = channel.closeFuture().addListener(closed -> {
+        var _ = channel.closeFuture().addListener(closed -> {
             connections.remove(from, channel);
             deadline.cancel(false);
         });
@@ -153,7 +153,7 @@ public final class HttpPort implements AutoCloseable {
 
     private void answer(Channel channel, HttpRequest request) {
         Executor executor = isQuick.test(request) ? Runnable::run : workers;
-        var unused = CompletableFuture.supplyAsync(() -> responder.apply(request), executor)
+        var _ = CompletableFuture.supplyAsync(() -> responder.apply(request), executor)
                 .exceptionally(failure -> {
                     LOG.log(System.Logger.Level.ERROR, "cannot answer a request over HTTP", failure);
                     return text(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error: see the log\n");
@@ -162,7 +162,7 @@ public final class HttpPort implements AutoCloseable {
     }
 
     private static void send(Channel channel, FullHttpResponse response) {
-        var unused = channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        var _ = channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
     @Override
@@ -191,7 +191,7 @@ public final class HttpPort implements AutoCloseable {
         /** A probe that disconnects early is not worth a log line. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

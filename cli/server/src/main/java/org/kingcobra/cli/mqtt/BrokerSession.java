@@ -67,8 +67,7 @@ final class BrokerSession {
                 .keepAlive(KEEP_ALIVE_SECONDS)
                 .send();
         // This also ends a connection that comes about after its wait was given up.
-        var unused =
-                session.ended.exceptionallyCompose(cause -> connected.thenCompose(done -> session.client.disconnect()));
+        var _ = session.ended.exceptionallyCompose(cause -> connected.thenCompose(done -> session.client.disconnect()));
         session.await(
                 connected,
                 "connecting as " + id + " fails, so check the address, KINGCOBRA_MQTT_USER,"

@@ -107,7 +107,7 @@ public final class MqttBridge implements AutoCloseable {
         bridge.repeat("watch the topics", COUNTS_PERIOD, bridge::watchTopics);
         bridge.repeat("read the channels' rules", RULES_PERIOD, () -> channels.forEach(ChannelBridge::readRules));
         channels.forEach(channel -> bridge.repeat("feed " + channel.routes().channel(), FEED_PERIOD, channel::feed));
-        var unused = bridge.started.thenRun(bridge::startPublishing);
+        var _ = bridge.started.thenRun(bridge::startPublishing);
         return bridge;
     }
 

@@ -81,7 +81,7 @@ class TextClientTest {
     void aPaymentMakesChangeAndJavaRepeatsItUnderTheSameId() throws UsageException {
         try (TextGroup group = new TextGroup()) {
             TextClient alice = group.as("alice");
-            var unused = group.as("authority").execute("mint 100 alice 100", Optional.empty());
+            var _ = group.as("authority").execute("mint 100 alice 100", Optional.empty());
             assertEquals(
                     "OK sent=30 to=bob payment=2",
                     alice.execute("send 30 bob invoice 17", Optional.of("i")).toString());

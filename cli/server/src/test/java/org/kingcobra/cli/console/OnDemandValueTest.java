@@ -33,7 +33,7 @@ class OnDemandValueTest {
     private int askAfter(int seconds) {
         now = now.plusSeconds(seconds);
         for (int viewer = 0; viewer < 3; viewer++) {
-            var unused = value.refresh();
+            var _ = value.refresh();
         }
         return reads.size();
     }

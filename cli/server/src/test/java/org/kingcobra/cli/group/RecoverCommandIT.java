@@ -114,7 +114,7 @@ class RecoverCommandIT {
         Digest invented = Digest.of(history.bytes());
         Path quarantined = folder.resolve("old/replica-0/quarantine/9");
         try (FileStorage files = FileStorage.open(quarantined)) {
-            var unused = ReplicaLog.seed(
+            var _ = ReplicaLog.seed(
                     files,
                     new ReplicaLog.LogSettings(new LogOwner(old.genesis().groupId(), 0, invented).encode(), 1, 1 << 20),
                     new RecoveryResult.Snapshot(

@@ -95,7 +95,7 @@ class SplitRepairIT {
         IntStream.range(0, 4).forEach(id -> join(group, id, hosts.substring(id, id + 1)));
         addWithReceipt(group.awaitReady().client(ALICE), "before");
         try (Client client = Clients.connect(group.config, ALICE, LoopbackGroup.PATIENT.withEveryAnswerVerified())) {
-            var unused = client.submit(new Stamp());
+            var _ = client.submit(new Stamp());
             eventually(
                     "status --config ~/old/group.yaml", "Stamp by " + ALICE.id().abbreviated(), Split.PAGE);
             await().atMost(LoopbackGroup.WAIT)

@@ -85,7 +85,7 @@ class WaitingWorkTest {
             service.action(
                     PlanPayouts.class,
                     (plan, call) -> IntStream.range(0, plan.count)
-                            .forEach(unused -> call.at(call.now().plus(MINUTE), new PayOut())));
+                            .forEach(_ -> call.at(call.now().plus(MINUTE), new PayOut())));
             service.timer(PayOut.class, (payout, call) -> service.spend(500_000));
         }
     }

@@ -163,7 +163,7 @@ class ListingTest {
         for (List<ByteString> envelopes : batches) {
             HistoryReplay.CallCollector collector = new HistoryReplay.CallCollector(executor, listener);
             long batch = executor.sequence() + 1;
-            var unused = executor.apply(
+            var _ = executor.apply(
                     DecidedBatch.wrapping(
                             batch,
                             envelopes.stream().map(ByteString::toByteArray).toList()),

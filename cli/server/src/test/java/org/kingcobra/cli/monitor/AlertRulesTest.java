@@ -1,5 +1,6 @@
 package org.kingcobra.cli.monitor;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
@@ -279,7 +280,7 @@ class AlertRulesTest {
         add("kube_cronjob_next_schedule_time", labels, row.getString(3) + "x10");
         add("kube_cronjob_status_active", labels, row.getString(4) + "x10");
 
-        assertFiring("warning", row.getString(5));
+        assertFiring("warning", requireNonNull(row.getString(5)));
     }
 
     private void addByParty(String name, String replica, String increases, String exponent) {

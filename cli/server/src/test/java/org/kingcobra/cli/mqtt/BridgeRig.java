@@ -37,7 +37,7 @@ final class BridgeRig {
         group.advanceTo(1_000 * START.toEpochMilli());
         readingBuffer = new ReadingBuffer(
                 routes.get(0), bridge.call(new CreateChannel("hall", rules(bridge, halfWidth, names))), log::add);
-        var unused = bridge.on(ClosedRound.class, "hall", results::add);
+        var _ = bridge.on(ClosedRound.class, "hall", results::add);
     }
 
     static ChannelRules rules(Client bridge, double halfWidth, String... names) {

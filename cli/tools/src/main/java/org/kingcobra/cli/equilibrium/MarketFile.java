@@ -124,7 +124,7 @@ final class MarketFile {
                         && Stream.of(fields.money, fields.supply, fields.dense, fields.sparse)
                                 .allMatch(Objects::isNull),
                 "expected either cases or the fields of one market, got both");
-        return cases;
+        return List.copyOf(cases);
     }
 
     private static FisherMarket market(Fields fields) {

@@ -124,11 +124,11 @@ final class MarketTable {
 
     private static int index(Map<String, Integer> indexes, String name) {
         checkArgument(!name.isEmpty(), "expected the name of a good");
-        return indexes.computeIfAbsent(name, unused -> indexes.size());
+        return indexes.computeIfAbsent(name, _ -> indexes.size());
     }
 
     private static void keep(Map<Integer, BigDecimal> numbers, int index, BigDecimal number, String what) {
-        BigDecimal first = numbers.computeIfAbsent(index, unused -> number);
+        BigDecimal first = numbers.computeIfAbsent(index, _ -> number);
         checkArgument(first.compareTo(number) == 0, "expected one %s, got %s and %s", what, first, number);
     }
 }

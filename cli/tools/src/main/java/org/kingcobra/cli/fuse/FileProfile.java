@@ -107,7 +107,7 @@ final class FileProfile implements ReadingsFile.Sink {
             last = Optional.of(round);
             firstRound = firstRound.or(() -> Optional.of(round.key()));
         }
-        Facts facts = sensors.computeIfAbsent(sensor, unused -> new Facts());
+        Facts facts = sensors.computeIfAbsent(sensor, _ -> new Facts());
         if (ends.isEmpty()) {
             return;
         }

@@ -90,7 +90,7 @@ final class RoundBuffer {
     }
 
     void add(int sensor, Ends reading, long nanos) {
-        Given ofSensor = given.computeIfAbsent(sensor, unused -> new Given(reading, nanos));
+        Given ofSensor = given.computeIfAbsent(sensor, _ -> new Given(reading, nanos));
         ofSensor.add(reading, nanos);
         if (repeated.equals(Optional.of(Repeated.MEAN))) {
             ofSensor.addToMean(reading);

@@ -77,7 +77,7 @@ final class StoredReadings {
 
     /** Stores one more reading. Returns false if the memory limit is reached. */
     boolean add(Label label, int sensor, Optional<Ends> reading, long atNanos) {
-        int round = roundByKey.computeIfAbsent(label.key(), unused -> rounds.size());
+        int round = roundByKey.computeIfAbsent(label.key(), _ -> rounds.size());
         if (round == rounds.size()) {
             rounds.add(label);
         }

@@ -100,7 +100,7 @@ final class Conversion {
     }
 
     Table table(String name, String... columns) {
-        return tables.computeIfAbsent(name, unused -> new Table(List.of(columns), new ArrayList<>()));
+        return tables.computeIfAbsent(name, _ -> new Table(List.of(columns), new ArrayList<>()));
     }
 
     /** Refused lines of text files. */

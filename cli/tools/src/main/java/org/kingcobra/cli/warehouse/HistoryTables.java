@@ -106,7 +106,7 @@ final class HistoryTables implements HistoryCommand.Tables {
 
     /** The table with some leading columns, and then those of an entry's one or two types. */
     private TypedTable table(String name, String leading, ApiSchema types, ApiSchema.Entry entry, List<String> roots) {
-        return typed.computeIfAbsent(name, unused -> {
+        return typed.computeIfAbsent(name, _ -> {
             List<RecordColumns> parts = new ArrayList<>(List.of(new RecordColumns(types, entry.type(), roots.get(0))));
             entry.answer().ifPresent(type -> parts.add(new RecordColumns(types, type, roots.get(1))));
             return new TypedTable(
@@ -169,8 +169,7 @@ final class HistoryTables implements HistoryCommand.Tables {
                 Optional<String> subject = topic.stream().skip(1).findFirst();
                 ByteString payload = payloadOf(leaf);
                 Optional<ApiSchema.Entry> entry = Optional.ofNullable(eventTypes.get(topic.get(0)));
-                Optional<String> json =
-                        entry.flatMap(known -> JsonDecoder.decoded(schema, payload, unused -> known.type()));
+                Optional<String> json = entry.flatMap(known -> JsonDecoder.decoded(schema, payload, _ -> known.type()));
                 events.write(row(
                         batch.sequence(),
                         ordinal,

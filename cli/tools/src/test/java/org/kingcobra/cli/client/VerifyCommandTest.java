@@ -122,7 +122,7 @@ class VerifyCommandTest {
     }
 
     private Client client(String name) {
-        return clients.computeIfAbsent(name, unused -> group.client(Identities.wellKnown(name)));
+        return clients.computeIfAbsent(name, _ -> group.client(Identities.wellKnown(name)));
     }
 
     private TextClient.Recorded run(String name, String command, Optional<String> id) {
@@ -189,7 +189,7 @@ class VerifyCommandTest {
 
     @Test
     void paymentsTrailsAndDoubleSpendsAreExplained() throws IOException {
-        var unused = receipt("authority", "mint 1 alice");
+        var _ = receipt("authority", "mint 1 alice");
         MacCoin coin = new MacClient(client("alice")).coins().join().orThrow().get(0);
         PaymentSlip slip = PaymentSlip.sign(
                 config.genesis().groupId(),
@@ -219,7 +219,7 @@ class VerifyCommandTest {
 
     @Test
     void aSensorsEquivocationIsExplained() throws IOException {
-        var unused = receipt("authority", "channel hall C 1h 0.5 0 bob");
+        var _ = receipt("authority", "channel hall C 1h 0.5 0 bob");
         assertSays(ExitCode.OK, "The key bob sent", verify(receipt("bob", "reading hall bob 2.5")));
         long round = client("alice")
                 .call(new GetLatest("hall", 1, Optional.empty()))

@@ -143,7 +143,7 @@ class HistoryCommandIT {
 
     public static final class Dearer {
         public Dearer(Definition service) {
-            var unused = new Books(service, 1, "");
+            var _ = new Books(service, 1, "");
         }
     }
 

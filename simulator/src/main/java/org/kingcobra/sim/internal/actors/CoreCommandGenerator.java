@@ -61,7 +61,7 @@ public final class CoreCommandGenerator {
 
     /** A command of one kind: a new one, or one that another key has sent before. */
     public CoreCommandProto of(CoreCommandProto.CommandCase kind, Identity sender, BatchExecutor group) {
-        return material.command(kind).filter(unused -> onceIn(4)).orElseGet(() -> fresh(kind, sender, group));
+        return material.command(kind).filter(_ -> onceIn(4)).orElseGet(() -> fresh(kind, sender, group));
     }
 
     private CoreCommandProto fresh(CoreCommandProto.CommandCase kind, Identity sender, BatchExecutor group) {
@@ -196,7 +196,7 @@ public final class CoreCommandGenerator {
             int oldest = Math.max(code.getOldestVersion(), onceIn(6) ? newest : Math.min(current, newest));
             List<String> collections = code.getCollectionsList().stream()
                     .limit(onceIn(6) ? newest + random.below(4) : newest + 1L)
-                    .filter(unused -> !onceIn(20))
+                    .filter(_ -> !onceIn(20))
                     .toList();
             if (oldest <= newest && !onceIn(current == 0 && i > 0 ? 3 : 25)) {
                 release.addServices(code.toBuilder()

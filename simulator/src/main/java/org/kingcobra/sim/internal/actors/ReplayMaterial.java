@@ -43,7 +43,7 @@ public final class ReplayMaterial {
 
     /** A command, with the signature, evidence or announcement in it. */
     public void add(CoreCommandProto command) {
-        keep(commands.computeIfAbsent(command.getCommandCase(), unused -> new ArrayList<>()), command);
+        keep(commands.computeIfAbsent(command.getCommandCase(), _ -> new ArrayList<>()), command);
     }
 
     private <T> void keep(List<T> kept, T piece) {

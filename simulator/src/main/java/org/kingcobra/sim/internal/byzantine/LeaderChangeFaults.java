@@ -174,7 +174,7 @@ final class LeaderChangeFaults {
             sync.proofs().forEach(this::keep);
             List<Message> said = new ArrayList<>(falsified(sync));
             said.addAll(hidden.insteadOf(sync.slot()));
-            return said;
+            return List.copyOf(said);
         }
 
         @Override

@@ -66,8 +66,8 @@ final class ReadingHoard implements Misbehavior {
     public void requested(int client, ByteString envelope) {
         if (context.environment.membership().isVoter(client)) {
             readingIn(envelope)
-                    .ifPresent(micros -> kept.computeIfAbsent(client, unused -> new TreeMap<>())
-                            .put(micros, envelope));
+                    .ifPresent(micros ->
+                            kept.computeIfAbsent(client, _ -> new TreeMap<>()).put(micros, envelope));
         }
     }
 

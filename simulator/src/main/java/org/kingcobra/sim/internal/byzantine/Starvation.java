@@ -93,7 +93,7 @@ final class Starvation implements Misbehavior {
                 || honest instanceof Message.Have;
         if (bringsBatch && victims().contains(to)) {
             if (trickles && honest instanceof Message.Propose) {
-                withheld.computeIfAbsent(to, unused -> new ArrayDeque<>()).add(honest);
+                withheld.computeIfAbsent(to, _ -> new ArrayDeque<>()).add(honest);
             }
             return List.of();
         }

@@ -321,7 +321,7 @@ final class TransferFaults {
             if (!query.isEmpty() && honest.result().isEmpty() && !reads.containsKey(query)) {
                 return Optional.of(honest);
             }
-            ReadResponse old = reads.computeIfAbsent(query, unused -> honest);
+            ReadResponse old = reads.computeIfAbsent(query, _ -> honest);
             long executed = context.onceIn(2) ? FAR : old.mark().executed();
             ReadMark mark = new ReadMark(honest.mark().membership(), old.mark().accepted(), executed);
             return Optional.of(new ReadResponse(mark, old.result(), old.isFinal()));

@@ -56,7 +56,7 @@ final class AgreedTimeCheck implements Check {
         configurations.putIfAbsent(
                 event.executor().membership().configuredAt(), event.executor().configuration());
         long agreed = event.executor().agreedTimeMicros();
-        Shown first = shown.computeIfAbsent(event.sequence(), unused -> new Shown(event.replicaId(), agreed));
+        Shown first = shown.computeIfAbsent(event.sequence(), _ -> new Shown(event.replicaId(), agreed));
         if (first.agreedMicros() != agreed) {
             findings.add(
                     AGREED_TIME,

@@ -252,7 +252,7 @@ final class AgreementCheck implements Check {
         /** A replica whose own state matches a later checkpoint has converged again by itself. */
         private void onCheckpointStable(CheckpointStable event) {
             divergedAt.computeIfPresent(
-                    event.replicaId(), (unused, diverged) -> event.sequence() > diverged ? null : diverged);
+                    event.replicaId(), (_, diverged) -> event.sequence() > diverged ? null : diverged);
         }
 
         private void onRunEnded(RunEnded event) {

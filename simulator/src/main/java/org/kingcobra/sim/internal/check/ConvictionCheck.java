@@ -148,7 +148,7 @@ final class ConvictionCheck implements Check {
     private void add(Executed event, String rule, Object details) {
         found.computeIfAbsent(
                 rule,
-                unused -> new Violation(
+                _ -> new Violation(
                         NO_FALSE_CONVICTION,
                         event.atMicros(),
                         event.replicaId(),

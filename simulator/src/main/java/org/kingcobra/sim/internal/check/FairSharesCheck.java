@@ -75,7 +75,7 @@ public final class FairSharesCheck implements Check {
         }
         keys.add(event.envelope().client());
         if (event.honest()) {
-            Waiting client = clients.computeIfAbsent(event.envelope().client(), unused -> new Waiting(event.node()));
+            Waiting client = clients.computeIfAbsent(event.envelope().client(), _ -> new Waiting(event.node()));
             if (client.pending.isEmpty()) {
                 client.sinceMicros = event.atMicros();
                 client.isExcused = false;

@@ -285,7 +285,7 @@ final class LeaderTimeoutCheck implements Check {
         if (context.isHonest(replicaId)) {
             firstAskedMicros.computeIfAbsent(
                     wanted,
-                    unused -> IntStream.range(0, replicas.size())
+                    _ -> IntStream.range(0, replicas.size())
                             .mapToLong(this::now)
                             .toArray());
         }

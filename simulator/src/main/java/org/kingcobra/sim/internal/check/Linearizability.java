@@ -109,7 +109,7 @@ public final class Linearizability<S, I, O> {
             Sequential<S, I, O> object, List<Operation<I, O>> operations, Function<I, K> objectOf, long stepsMax) {
         TreeMap<K, List<Operation<I, O>>> byObject = new TreeMap<>();
         operations.forEach(
-                operation -> byObject.computeIfAbsent(objectOf.apply(operation.input()), unused -> new ArrayList<>())
+                operation -> byObject.computeIfAbsent(objectOf.apply(operation.input()), _ -> new ArrayList<>())
                         .add(operation));
         Verdict worst = Verdict.LINEARIZABLE;
         for (List<Operation<I, O>> part : byObject.values()) {

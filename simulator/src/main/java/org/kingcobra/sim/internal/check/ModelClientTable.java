@@ -71,7 +71,7 @@ final class ModelClientTable {
     /** An envelope whose numbers have all expired gets no entry for its instance. */
     void open(Envelope envelope, boolean isReplica, String party) {
         if (isReplica) {
-            replicas.computeIfAbsent(envelope.client(), unused -> new Session());
+            replicas.computeIfAbsent(envelope.client(), _ -> new Session());
         } else if (clients.containsKey(envelope.sender()) || envelope.end() > of(envelope).floor) {
             admit(envelope, party);
         }

@@ -125,7 +125,7 @@ final class Reexecution implements Check, Order {
             checkRelease(executed);
         } else if (event instanceof RunEnded) {
             // A nondeterministic service differs from its model too, but the invariant agreement names the cause.
-            suspicion.filter(unused -> !findings.has(AGREEMENT)).ifPresent(findings::add);
+            suspicion.filter(_ -> !findings.has(AGREEMENT)).ifPresent(findings::add);
         }
     }
 

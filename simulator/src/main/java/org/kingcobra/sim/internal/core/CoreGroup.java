@@ -97,7 +97,7 @@ final class CoreGroup {
         SortedMap<ClientId, String> parties = new TreeMap<>();
         newKeys(voters.size()).forEach(key -> parties.put(key, "party-" + parties.size()));
         List<String> operators = new ArrayList<>(parties.values());
-        standbys.forEach(unused -> operators.add(random.pick(operators)));
+        standbys.forEach(_ -> operators.add(random.pick(operators)));
         return new Genesis(nonce, voters, List.copyOf(parties.keySet()), parties.size() / 2 + 1)
                 .withStandbys(standbys)
                 .withCharter(new Charter(parties, operators, new TreeMap<>(), Optional.empty()));

@@ -222,7 +222,7 @@ final class CoreRun {
 
     private SimReport report() {
         List<String> last = lines.subList(Math.max(0, lines.size() - SHOWN_COMMANDS), lines.size()).stream()
-                .filter(unused -> !findings.list().isEmpty())
+                .filter(_ -> !findings.list().isEmpty())
                 .map(Line::toString)
                 .toList();
         Marks marks = new Marks();

@@ -49,7 +49,7 @@ final class StateCopyChecks {
     }
 
     void started(int replicaId, long sequence) {
-        starts.computeIfAbsent(replicaId, unused -> new ArrayList<>()).add(sequence);
+        starts.computeIfAbsent(replicaId, _ -> new ArrayList<>()).add(sequence);
     }
 
     /** Keeps the present state twice. In one copy a replica then starts, as it does from a restored folder. */
@@ -63,7 +63,7 @@ final class StateCopyChecks {
         ByteString envelope = new EnvelopeSigner(group.genesis.groupId(), replica).sign(number, number, List.of(start));
         CoreGroup.upgraded(branch).apply(new DecidedBatch(branch.sequence() + 1, List.of(envelope)));
         old = Optional.of(group.restored(group.genesis, state));
-        forked = Optional.of(branch).filter(unused -> number <= Limits.operationMax(branch.sequence()));
+        forked = Optional.of(branch).filter(_ -> number <= Limits.operationMax(branch.sequence()));
     }
 
     /** An old copy is no fork. A forked one is, until later starts of its replica have displaced the proof. */

@@ -214,6 +214,7 @@ final class ByzantineReplicas {
                     () -> MessageCodec.decode(MessageCodec.encode(message)).map(SimMessage.Ordering::new));
         }
 
+        @SuppressWarnings("ReferenceEquality") // It asks whether this is the same object.
         private void send(int to, Object message, Supplier<Optional<SimMessage>> decoded) {
             if (latest.isEmpty() || latest.get() != message) { // A broadcast or a flood is encoded only once.
                 latest = Optional.of(message);

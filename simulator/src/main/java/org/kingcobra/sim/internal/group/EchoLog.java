@@ -20,15 +20,13 @@ final class EchoLog {
 
     void received(int peer, long ageMicros) {
         if (ageMicros >= 0) {
-            latest.computeIfAbsent(peer, unused -> EvictingQueue.create(KEPT)).add(ageMicros);
+            latest.computeIfAbsent(peer, _ -> EvictingQueue.create(KEPT)).add(ageMicros);
             leastMicros = Math.min(leastMicros, ageMicros);
         }
     }
 
     void reported(int peer, long syncMicros) {
-        fsyncLatencies
-                .computeIfAbsent(peer, unused -> EvictingQueue.create(KEPT))
-                .add(syncMicros);
+        fsyncLatencies.computeIfAbsent(peer, _ -> EvictingQueue.create(KEPT)).add(syncMicros);
     }
 
     /** Whether the peer itself has recently reported a sync time beyond the margin. */

@@ -17,6 +17,7 @@ final class Fingerprint {
     private long hash;
 
     /** The hash of a message. A broadcast is hashed only once. It is not thread-safe. */
+    @SuppressWarnings("ReferenceEquality") // It asks whether this is the same object.
     long of(SimMessage message) {
         if (message != latest) {
             latest = message;

@@ -144,6 +144,7 @@ final class RunChecks implements Observer {
     }
 
     /** Whether the replica has not just sent the same message to another peer. */
+    @SuppressWarnings("ReferenceEquality") // It asks whether this is the same object.
     private boolean isFirstCopy(int from, Message message) {
         boolean isFirst = latest[from] != message;
         latest[from] = message;

@@ -258,7 +258,7 @@ final class RunawayHandlers implements Observer {
         for (ClientId key : authority.keys().subList(0, authority.threshold())) {
             ByteString approval = ruling.signedBy(authorityKeys.apply(key)).encode();
             for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-                var unused = ask(replicaId, key, BackupRequest.newBuilder().setApproval(approval));
+                var _ = ask(replicaId, key, BackupRequest.newBuilder().setApproval(approval));
             }
         }
     }

@@ -123,7 +123,7 @@ final class SimBudgets {
     }
 
     void deliver(int from, SimMessage.Ordering ordering, ReplicaNode node) {
-        var unused = meter.deliver(frame(from, ordering, node), ordering.message(), node, clock.nowMicros());
+        var _ = meter.deliver(frame(from, ordering, node), ordering.message(), node, clock.nowMicros());
     }
 
     void deliver(int from, SimMessage.Transfer transfer, ReplicaNode node) {

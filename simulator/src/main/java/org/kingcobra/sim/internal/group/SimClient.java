@@ -442,7 +442,7 @@ final class SimClient {
             if (call.sent().isPresent()) {
                 group.reach(Mark.CALL_INDETERMINATE);
                 retrying.put(caller, core);
-                var unused = core.retry(call.sent().get(), deadlineMicros(), group.nowMicros());
+                var _ = core.retry(call.sent().get(), deadlineMicros(), group.nowMicros());
             } else if (caller.equals(READER)) {
                 reading.ifPresent(open -> read(core, open.query()));
             } else {

@@ -39,6 +39,7 @@ final class SimFrames {
                 : bytes;
     }
 
+    @SuppressWarnings("ReferenceEquality") // It asks whether this is the same object.
     private ByteString encoded(SimMessage message) {
         if (message != latest) {
             latest = message;

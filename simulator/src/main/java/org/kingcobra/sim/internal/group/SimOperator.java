@@ -74,8 +74,8 @@ final class SimOperator extends OperatorScript {
     /** Generates the script, which begins while there are faults. */
     void start(long healAtMicros) {
         List<Runnable> script = new ArrayList<>();
-        IntStream.range(first.n(), group.replicaCount()).forEach(unused -> script.add(this::add));
-        IntStream.range(first.n(), group.replicaCount()).forEach(unused -> script.add(this::remove));
+        IntStream.range(first.n(), group.replicaCount()).forEach(_ -> script.add(this::add));
+        IntStream.range(first.n(), group.replicaCount()).forEach(_ -> script.add(this::remove));
         script.add(random.below(script.size() + 1), () -> move(random.pick(newest().voters())));
         for (int i = random.below(3); i > 0; i--) {
             script.add(random.below(script.size() + 1), () -> replace(random.pick(newest().voters())));

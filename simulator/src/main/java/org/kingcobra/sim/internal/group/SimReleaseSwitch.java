@@ -189,7 +189,7 @@ final class SimReleaseSwitch extends OperatorScript {
         if (hasGroupHalted
                 && group.nowMicros()
                         >= replaceAtMicros.computeIfAbsent(
-                                replicaId, unused -> random.below(2) == 0 ? 0 : waitedUntilMicros())) {
+                                replicaId, _ -> random.below(2) == 0 ? 0 : waitedUntilMicros())) {
             kill(replicaId);
             start(replicaId, releases.next(), DiskOutcome.KILLED);
         }

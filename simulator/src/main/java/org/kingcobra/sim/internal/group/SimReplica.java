@@ -601,6 +601,7 @@ final class SimReplica {
         }
 
         /** All peers of a broadcast get the same object. */
+        @SuppressWarnings("ReferenceEquality") // It asks whether this is the same object.
         private SimMessage wrapped(Message message) {
             if (latest.isEmpty() || latest.get().message() != message) {
                 latest = Optional.of(new SimMessage.Ordering(message));
@@ -748,7 +749,7 @@ final class SimReplica {
                 if (isAlive()) {
                     Optional<ReplicaNode> reached = group.replica(peer)
                             .node
-                            .filter(unused -> group.machines().arrives(replicaId, peer, member));
+                            .filter(_ -> group.machines().arrives(replicaId, peer, member));
                     reached.ifPresent(other -> other.reachedBy(
                             replicaId, group.identities().replica(replicaId).id(), member.address()));
                     node().addresses()

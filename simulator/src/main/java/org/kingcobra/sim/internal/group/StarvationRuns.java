@@ -58,7 +58,7 @@ public final class StarvationRuns {
         Behavior further = random.pick(BEHAVIORS);
         List<Fault> faults = new ArrayList<>();
         for (int i = 0; i < base.firstSize().f(); i++) {
-            int replicaId = correct.remove(random.below(correct.size()));
+            int replicaId = correct.remove(/* index */ random.below(correct.size()));
             faults.add(new Fault.Byzantine(replicaId, TimeSpan.ever(), Behavior.STARVER));
             if (further != Behavior.STARVER) {
                 faults.add(new Fault.Byzantine(replicaId, TimeSpan.ever(), further));

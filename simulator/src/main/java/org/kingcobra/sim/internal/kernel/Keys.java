@@ -54,7 +54,7 @@ public interface Keys extends SignatureCheck {
         @Override
         public boolean verify(ClientId signer, ByteString message, ByteString signature) {
             return verified.computeIfAbsent(
-                    new Claim(signer, message, signature), unused -> signatures.verify(signer, message, signature));
+                    new Claim(signer, message, signature), _ -> signatures.verify(signer, message, signature));
         }
     }
 

@@ -355,7 +355,7 @@ public final class CoreModel implements Model.Clients {
     }
 
     private boolean takesTurn(Step step, CoreCommandProto command) {
-        return turns.computeIfAbsent(step.sender(), unused -> EnumSet.noneOf(CoreCommandProto.CommandCase.class))
+        return turns.computeIfAbsent(step.sender(), _ -> EnumSet.noneOf(CoreCommandProto.CommandCase.class))
                 .add(command.getCommandCase());
     }
 

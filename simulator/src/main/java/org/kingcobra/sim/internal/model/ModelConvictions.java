@@ -229,7 +229,7 @@ final class ModelConvictions {
                 entry.accusation.sequence(),
                 timeOf(entry.accusation),
                 entry.lift,
-                Optional.ofNullable(members.successors().get(offense.key())).filter(unused -> isNewest(entry)));
+                Optional.ofNullable(members.successors().get(offense.key())).filter(_ -> isNewest(entry)));
     }
 
     void compare(BatchExecutor executor, FirstDifference found) {
@@ -248,7 +248,7 @@ final class ModelConvictions {
                     && !confirmed.getOrDefault(member.key(), sanctioned).equals(convicted);
             found.expect(
                     "the confirmation that a member must send",
-                    Optional.of(confirmation).filter(unused -> owes),
+                    Optional.of(confirmation).filter(_ -> owes),
                     executor.toConfirm(member.key()));
             found.expect(
                     "a standby's rank to take over",

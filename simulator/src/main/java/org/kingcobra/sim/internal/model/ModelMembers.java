@@ -215,7 +215,7 @@ final class ModelMembers {
         boolean isAddress = address.length() <= ADDRESS_CHARACTERS_MAX && address.matches("[!-~]*");
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
         Optional<Integer> predecessor = Optional.of(change.getPredecessor())
-                .filter(unused -> change.getKind() == ReconfigureProto.Kind.ADD_SUCCESSOR);
+                .filter(_ -> change.getKind() == ReconfigureProto.Kind.ADD_SUCCESSOR);
         if (isStandby || predecessor.isPresent() || change.getKind() == ReconfigureProto.Kind.ADD) {
             require(newest().holder(replicaId).isEmpty(), CoreRefusal.REPLICA_ID_TAKEN);
             require(isAddress && replicaId >= 0 && replicaId < GroupSize.MAX_REPLICAS, CoreRefusal.CHANGE_MALFORMED);

@@ -92,7 +92,7 @@ public final class FaultSimplifier {
         List<List<Integer>> fewer = new ArrayList<>();
         for (int i = 0; i < nodes.size() && nodes.size() > 1; i++) {
             List<Integer> left = new ArrayList<>(nodes);
-            left.remove(i);
+            left.remove(/* index */ i);
             fewer.add(ImmutableList.copyOf(left));
         }
         return fewer;

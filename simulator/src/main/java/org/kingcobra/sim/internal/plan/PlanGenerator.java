@@ -374,7 +374,7 @@ public final class PlanGenerator {
         for (int side = 0; side < groups.size(); side++) {
             if (groups.get(side).stream().noneMatch(node -> node < swarm.replicas())) { // Nobody would be cut off.
                 groups.get(side).add(moved);
-                groups.get(1 - side).remove((Integer) moved);
+                groups.get(1 - side).remove(/* element */ (Integer) moved);
             }
         }
         groups.removeIf(List::isEmpty);

@@ -66,7 +66,7 @@ public abstract class ClientProgram implements Actor {
         if (client.queued() == 0 && asked < size.operations()) {
             step();
             if (client.queued() == 0 && !client.isAwaiting()) {
-                var unused = client.submit(
+                var _ = client.submit(
                         harmlessQuestion().service(), harmlessQuestion().payload());
             }
         }

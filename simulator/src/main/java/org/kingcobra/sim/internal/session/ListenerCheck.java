@@ -31,7 +31,7 @@ final class ListenerCheck {
     CompletableFuture<Reply> reading(CompletableFuture<Reply> read, Consumer<Runnable> executor) {
         int before = oracle.published(topic).size();
         CompletableFuture<Reply> passedOn = new CompletableFuture<>();
-        var unused = read.whenComplete((reply, failure) -> {
+        var _ = read.whenComplete((reply, failure) -> {
             if (failure != null) {
                 passedOn.completeExceptionally(failure);
                 return;

@@ -102,7 +102,7 @@ final class VirtualClient implements UntypedClient {
         };
         EventFeed.Io io = new EventFeed.Io(query -> check.reading(readEvents(query), feedTasks::add), feedTasks::add);
         EventFeed<E> feed = new EventFeed<>(this, type, subject, checked, io);
-        var unused = feed.startAsync();
+        var _ = feed.startAsync();
         return feed;
     }
 

@@ -96,7 +96,7 @@ final class BootstrapOracle {
     /** A correct replica has stored this proof. */
     void believed(int replicaId, BootstrapProof proof) {
         if (!tokensByHistory
-                .computeIfAbsent(proof.historyId(), unused -> proof.tokens())
+                .computeIfAbsent(proof.historyId(), _ -> proof.tokens())
                 .equals(proof.tokens())) {
             site.violate(replicaId, "two bootstraps on different tokens share its history's id");
         }
@@ -104,7 +104,7 @@ final class BootstrapOracle {
 
     /** A correct replica has sent a vote of the bootstrap from the folder with this token. */
     void voted(ByteString folder, Vote vote) {
-        Digest first = ballots.computeIfAbsent(new Ballot(folder, vote.kind(), vote.slot()), unused -> vote.digest());
+        Digest first = ballots.computeIfAbsent(new Ballot(folder, vote.kind(), vote.slot()), _ -> vote.digest());
         if (!first.equals(vote.digest())) {
             site.violate(vote.replica(), "it signs two " + vote.kind() + "s in " + vote.slot() + " of the bootstrap");
         }
@@ -118,7 +118,7 @@ final class BootstrapOracle {
         }
         if (isFirstIncarnation
                 && !firstIncarnations
-                        .computeIfAbsent(new FirstIncarnation(historyId, replicaId), unused -> folder)
+                        .computeIfAbsent(new FirstIncarnation(historyId, replicaId), _ -> folder)
                         .equals(folder)
                 && site.isWithinBudget()) {
             site.violate(replicaId, "it has lost its folder, and votes as its first incarnation again");

@@ -69,7 +69,7 @@ final class ByzantineStartup {
     /** A Byzantine replica has got this frame, or its own start has made it. */
     void learn(int from, StartFrame frame) {
         if (frame.kind() == FrameKind.BOOT_TOKEN && oracle.isTokenOf(from, frame.payload())) {
-            List<ByteString> known = tokens.computeIfAbsent(from, unused -> new ArrayList<>());
+            List<ByteString> known = tokens.computeIfAbsent(from, _ -> new ArrayList<>());
             known.remove(frame.payload());
             known.add(frame.payload());
         } else if (frame.kind() == FrameKind.HISTORY) {
@@ -261,7 +261,7 @@ final class ByzantineStartup {
     private List<ByteString> entries() {
         List<Integer> ids = new ArrayList<>(oracle.voters().voters());
         while (ids.size() > genesis.size().quorum()) {
-            ids.remove(random.below(ids.size()));
+            ids.remove(/* index */ random.below(ids.size()));
         }
         List<ByteString> entries = new ArrayList<>();
         for (int replicaId : ids) {

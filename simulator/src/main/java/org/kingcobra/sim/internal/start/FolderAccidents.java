@@ -120,8 +120,8 @@ public final class FolderAccidents implements BootMachines {
         if (ids.size() > voters && random.below(2) == 0) {
             byzantine.set(voters); // A standby has no voice, so it does not count against f.
         }
-        identities.forEach(unused -> volumes.add(new ArrayList<>()));
-        identities.forEach(unused -> copies.add(new ArrayList<>()));
+        identities.forEach(_ -> volumes.add(new ArrayList<>()));
+        identities.forEach(_ -> copies.add(new ArrayList<>()));
         this.boots = new SimBoots(this, random);
         story.add(voters + " voters and " + (ids.size() - voters) + " standbys, of which " + byzantine + " are faulty");
     }

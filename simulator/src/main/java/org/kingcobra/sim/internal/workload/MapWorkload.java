@@ -97,8 +97,7 @@ public final class MapWorkload extends SingleServiceWorkload {
                 case "put", "undo" -> step.keys().forEach(key -> texts.put(key, step.value()));
                 case "clear" ->
                     texts.from(step.first).before(step.first + step.length / 2).clear();
-                case "pop" ->
-                    step.keys().forEach(unused -> texts.first().ifPresent(entry -> texts.remove(entry.getKey())));
+                case "pop" -> step.keys().forEach(_ -> texts.first().ifPresent(entry -> texts.remove(entry.getKey())));
                 default -> {}
             }
             return switch (step.verb) {
@@ -126,7 +125,7 @@ public final class MapWorkload extends SingleServiceWorkload {
             case "put" -> step.keys().forEach(key -> texts.put(key, step.value()));
             case "clear" ->
                 texts.subMap(step.first, step.first + step.length / 2).clear();
-            case "pop" -> step.keys().forEach(unused -> texts.pollFirstEntry());
+            case "pop" -> step.keys().forEach(_ -> texts.pollFirstEntry());
             default -> {}
         }
         return switch (step.verb) {

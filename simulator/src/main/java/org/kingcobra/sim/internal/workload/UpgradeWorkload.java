@@ -159,7 +159,7 @@ public final class UpgradeWorkload implements Workload {
         }
 
         private NavigableMap<Long, Integer> versionsOf(int tag) {
-            return versions.computeIfAbsent(tag, unused -> new TreeMap<>(Map.of(0L, 0)));
+            return versions.computeIfAbsent(tag, _ -> new TreeMap<>(Map.of(0L, 0)));
         }
 
         @Override

@@ -86,7 +86,7 @@ class BrokenServiceTest {
 
     @Test
     void aServiceThatLooksAtAClockOrAtTheOrderOfAHashMapConvictsNobody() {
-        for (Factory factory : List.<Factory>of(unused -> new Timed(), unused -> new Unordered())) {
+        for (Factory factory : List.<Factory>of(_ -> new Timed(), _ -> new Unordered())) {
             SimReport report = run(factory);
             Violation first = report.violations().get(0);
             assertEquals(AGREEMENT, first.invariant(), report.violations().toString());

@@ -254,7 +254,8 @@ final class ForkSchedule {
         List<Integer> left = new ArrayList<>(honest);
         int needed = 2 * f() + 1 - faulty.size();
         for (int placed = 0; !left.isEmpty(); placed++) {
-            nodes.get(left.remove(random.below(left.size()))).side = placed < 2 * needed ? placed % 2 : random.below(2);
+            nodes.get(left.remove(/* index */ random.below(left.size()))).side =
+                    placed < 2 * needed ? placed % 2 : random.below(2);
         }
         if (random.below(3) == 0) {
             int replicaId = random.pick(honest);

@@ -38,7 +38,7 @@ class SimBudgetsTest {
     }
 
     private void send(int frames) {
-        IntStream.range(0, frames).forEach(unused -> group.network().transmit(FLOODER, VICTIM, FRAME));
+        IntStream.range(0, frames).forEach(_ -> group.network().transmit(FLOODER, VICTIM, FRAME));
     }
 
     private void replaceKey() {

@@ -23,8 +23,7 @@ public final class StateRecorder implements Observer {
         if (event instanceof Restored restored) {
             restores.merge(restored.replicaId(), 1L, Long::sum);
         } else if (event instanceof StateHashed hashed) {
-            states.computeIfAbsent(hashed.replicaId(), unused -> new TreeMap<>())
-                    .put(hashed.sequence(), hashed.state());
+            states.computeIfAbsent(hashed.replicaId(), _ -> new TreeMap<>()).put(hashed.sequence(), hashed.state());
         } else if (event instanceof CheckpointStable stableEvent) {
             stable.put(stableEvent.replicaId(), stableEvent.sequence());
         }

@@ -166,7 +166,7 @@ final class BackupChecks {
     private Backups.Backup take(Path file, boolean asksForCheckpoint) throws IOException, InterruptedException {
         return new BackupTaker(
                         GroupRecord.of(group.initialConfig()),
-                        Optional.of(group.historyId()).filter(unused -> random.below(2) == 0),
+                        Optional.of(group.historyId()).filter(_ -> random.below(2) == 0),
                         new SimDonors(Set.of(), asksForCheckpoint),
                         Long.MAX_VALUE)
                 .take(file, Duration.ofMinutes(20));
@@ -383,7 +383,7 @@ final class BackupChecks {
                 each -> Files.isRegularFile(each) && !each.startsWith(folder.resolve("rebuilt"))))) {
             String name = String.valueOf(file.getFileName());
             ByteString bytes = ByteString.copyFrom(Files.readAllBytes(file));
-            var unused = disk.append(name, bytes);
+            var _ = disk.append(name, bytes);
         }
         disk.settle();
     }

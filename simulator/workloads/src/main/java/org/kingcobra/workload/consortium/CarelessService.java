@@ -102,7 +102,7 @@ final class CarelessService {
             service.event(Secret.class, (subject, reader) -> guard(subject));
         }
         if (hotfix != Hotfix.OF_REQUESTS) {
-            (hotfix == Hotfix.OF_GOVERNANCE ? service : service.governed()).action(Unused.class, (unused, call) -> {});
+            (hotfix == Hotfix.OF_GOVERNANCE ? service : service.governed()).action(Unused.class, (_, call) -> {});
         }
         service.action(Constrained.class, (constrained, call) -> {});
         service.action(Blunder.class, this::blunder);
@@ -132,7 +132,7 @@ final class CarelessService {
                 indexed.remove(0);
             }
             case LEASE_OPENED_TWICE ->
-                IntStream.range(0, 2).forEach(unused -> leased.open(0, "", call, Reason.TAKEN, Reason.TAKEN));
+                IntStream.range(0, 2).forEach(_ -> leased.open(0, "", call, Reason.TAKEN, Reason.TAKEN));
             case UNOPENED_LEASE_REPLACED -> leased.replace(0, "");
             case EXHAUSTION_CAUGHT -> {
                 try {
@@ -154,12 +154,11 @@ final class CarelessService {
                 new Bulk("", List.of(), Optional.of(new Desk(Collections.nCopies(LARGE / 4, ""), Map.of()))))) {
             requireWork(() -> bulks.put("", large));
             requireWork(() -> bulks.getOrDefault("", small));
-            requireWork(() -> bulks.values().forEach(unused -> {}));
+            requireWork(() -> bulks.values().forEach(_ -> {}));
             requireWork(() -> bulks.put("", small));
         }
         bulks.put("k".repeat(LARGE), small);
-        requireWork(
-                () -> IntStream.range(0, 8).forEach(unused -> bulks.after("").isEmpty()));
+        requireWork(() -> IntStream.range(0, 8).forEach(_ -> bulks.after("").isEmpty()));
         requireWork(() -> cell.set(text));
         requireWork(() -> call.publish(new Secret(text)));
         Ending.REFUSE.happen();

@@ -142,7 +142,7 @@ final class Commerce {
 
     /** A few steps between two rounds of other business. */
     void round() {
-        IntStream.range(0, 3).forEach(unused -> step());
+        IntStream.range(0, 3).forEach(_ -> step());
         if (random.below(50) == 0) {
             hoard();
         }
@@ -151,7 +151,7 @@ final class Commerce {
     /** A party's coins stay under its first key. */
     private void followParties() {
         testedGroup.partyKeys().forEach((party, key) -> {
-            ClientId id = firstPartyKeys.computeIfAbsent(party, unused -> key).id();
+            ClientId id = firstPartyKeys.computeIfAbsent(party, _ -> key).id();
             oracle.balances.parties.put(id, party);
             oracle.follow(id, key);
         });

@@ -233,7 +233,7 @@ final class ConsortiumRun implements AutoCloseable {
             case LOST_PAGES -> losePages();
             case PARTITION -> partition();
             case UNWRITABLE_HISTORY -> unmountHistory();
-            case RELAY -> IntStream.range(0, 3).forEach(unused -> business.relay(group));
+            case RELAY -> IntStream.range(0, 3).forEach(_ -> business.relay(group));
         }
     }
 

@@ -98,7 +98,7 @@ final class ErasureChecks {
     void begin(GroupDriver group) {
         order(group);
         group.advanceClocks(group.random.below(2) * GRACE_MICROS);
-        IntStream.range(0, group.random.below(6)).forEach(unused -> group.advanceClocks(1));
+        IntStream.range(0, group.random.below(6)).forEach(_ -> group.advanceClocks(1));
     }
 
     private void order(GroupDriver group) {

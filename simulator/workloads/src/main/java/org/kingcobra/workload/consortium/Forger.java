@@ -159,7 +159,7 @@ final class Forger {
                         digest,
                         Maps.transformValues(
                                 valid.signatures(),
-                                unused -> valid.signatures().values().iterator().next()));
+                                _ -> valid.signatures().values().iterator().next()));
             case OTHER_KIND ->
                 signed(
                         random.below(2) == 0 ? membership() : membership().numbered(0),

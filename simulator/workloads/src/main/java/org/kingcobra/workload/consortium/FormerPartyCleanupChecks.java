@@ -35,7 +35,7 @@ record FormerPartyCleanupChecks(PartyTraffic business, String party) {
     }
 
     void finish(GroupDriver group) {
-        IntStream.rangeClosed(0, ENTRIES).forEach(unused -> group.advanceClocks(1));
+        IntStream.rangeClosed(0, ENTRIES).forEach(_ -> group.advanceClocks(1));
         Map<String, String> left = group.call(business.operator(group), new PersonalDataService.ListPeople(PREFIX))
                 .names();
         InvariantViolationException.unless(

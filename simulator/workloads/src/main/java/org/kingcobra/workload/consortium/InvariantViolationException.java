@@ -18,6 +18,7 @@ public final class InvariantViolationException extends RuntimeException {
         this.invariant = invariant;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The template is lenient.
     public static void unless(boolean holds, InvariantId invariant, String template, Object... values) {
         if (!holds) {
             throw new InvariantViolationException(invariant, Strings.lenientFormat(template, values));

@@ -128,7 +128,7 @@ final class ModelTimers {
         long delay = remind.delayMicros();
         long due = now + (delay <= 0 && remind.timing() == Timing.DAILY ? delay + DAY_MICROS : Math.max(0, delay));
         boolean isDelay = delay > 0 && (remind.timing() == Timing.AFTER || remind.timing() == Timing.PERIODIC);
-        Optional<Long> delayFrom = Optional.of(now - delays.outageMicros()).filter(unused -> isDelay);
+        Optional<Long> delayFrom = Optional.of(now - delays.outageMicros()).filter(_ -> isDelay);
         delayFrom.ifPresent(delays::begin);
         TimerId id = new TimerId(lastNumber.get());
         Slot slot = isDelay && remind.timing() == Timing.AFTER
@@ -136,7 +136,7 @@ final class ModelTimers {
                 : new Slot("", Lane.CALENDAR, due, id.number());
         boolean recurs = remind.timing() == Timing.DAILY || (isDelay && remind.timing() == Timing.PERIODIC);
         Waiting timer = new Waiting(
-                slot, Optional.of(due).filter(unused -> recurs), call.client(), remind, 0, delayFrom, overdueRuns);
+                slot, Optional.of(due).filter(_ -> recurs), call.client(), remind, 0, delayFrom, overdueRuns);
         storage.write(id, chargeFor(timer), call);
         journal.put(byNumber, id.number(), timer);
         journal.put(reinstatements, id.number(), parties.permits.reinstatements(call.client()));
@@ -148,7 +148,7 @@ final class ModelTimers {
         long localMicros = timer.scheduledMicros.orElse(0L) + OFFSET_MICROS;
         Optional<ChargedDate> date = Optional.of(new ChargedDate(
                         "Asia/Kolkata", 0, 0, localMicros % DAY_MICROS * 1_000, localMicros / DAY_MICROS))
-                .filter(unused -> timer.isDaily());
+                .filter(_ -> timer.isDaily());
         Optional<ChargedRun> run =
                 timer.scheduledMicros.map(micros -> new ChargedRun(micros, timer.periodMicros(), date));
         ByteString body = codec.encode(timer.remind().reminder());

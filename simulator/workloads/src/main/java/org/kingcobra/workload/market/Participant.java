@@ -130,7 +130,7 @@ final class Participant extends ClientProgram {
          * failure.
          */
         void expect(CompletableFuture<?> answer) {
-            var unused = answer.whenComplete((value, thrown) -> {
+            var _ = answer.whenComplete((value, thrown) -> {
                 if (thrown != null && !(Throwables.getRootCause(thrown) instanceof ResultForgottenException)) {
                     failures.add(new Thrown(id(), thrown.toString()));
                 }

@@ -1,6 +1,5 @@
 package org.kingcobra.workload.market;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -141,14 +140,14 @@ final class TopicModel {
                     .toList();
             long next = expected.size() < command.most()
                     ? nextNumber
-                    : Iterables.getLast(expected).number() + 1;
+                    : expected.getLast().number() + 1;
             MessagePage page = reply.orThrow();
             if (command.fromNumber() < nextNumber - retained.size()
                     || page.nextNumber() != next
                     || !page.messages().stream().map(Message::of).toList().equals(expected)) {
                 wrong.add(command + " gets " + page + " instead of " + expected + " before " + next);
             }
-            if (!expected.isEmpty() && Iterables.getLast(expected).number() >= command.fromNumber() + expected.size()) {
+            if (!expected.isEmpty() && expected.getLast().number() >= command.fromNumber() + expected.size()) {
                 tally.count(Kind.FILTERED_PAGES);
             }
         }

@@ -27,7 +27,7 @@ public final class Pacer {
         loop = new OpenLoop(plan);
         thread = new Thread(() -> dispatch(executor, sender), "load-pacer");
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((unused, thrown) -> failure = thrown);
+        thread.setUncaughtExceptionHandler((_, thrown) -> failure = thrown);
         startNanos = System.nanoTime();
     }
 

@@ -152,7 +152,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
     }
 
     private void answer(DecidedBatch batch, BatchOutcome execution) {
-        var unused = failures.write(execution.failures(), System.nanoTime());
+        var _ = failures.write(execution.failures(), System.nanoTime());
         if (replies.answersClient(execution)) {
             hasServedClient.set(true);
         }

@@ -47,6 +47,7 @@ public final class QuietOutput {
     }
 
     /** If the application has installed its own stream over ours, that stream stays, and ours lets everything pass. */
+    @SuppressWarnings("ReferenceEquality") // It asks whether this is the same object.
     private void end() {
         if (System.out == out) {
             System.setOut(outBefore);

@@ -52,7 +52,7 @@ public interface Codec<T> {
     Codec<String> STRING = new Codec<>() {
         @Override
         public void check(String value) {
-            var unused = Utf8.encodedLength(value); // It throws for an unpaired surrogate.
+            var _ = Utf8.encodedLength(value); // It throws for an unpaired surrogate.
         }
 
         @Override

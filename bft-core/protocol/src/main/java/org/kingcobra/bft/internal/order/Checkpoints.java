@@ -107,7 +107,7 @@ final class Checkpoints {
     }
 
     private void count(Vote vote) {
-        VoteCollector box = votes.computeIfAbsent(vote.slot().sequence(), unused -> new VoteCollector());
+        VoteCollector box = votes.computeIfAbsent(vote.slot().sequence(), _ -> new VoteCollector());
         if (box.add(vote, 0).isPresent()) { // This is no equivocation: a repaired replica replaces its earlier vote.
             box.remove(vote.replica());
             box.add(vote);

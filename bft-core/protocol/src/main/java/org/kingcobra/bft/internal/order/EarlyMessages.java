@@ -39,7 +39,7 @@ final class EarlyMessages {
     /** Keeps a refused message, if its regency is still to start. */
     void offer(int from, Message message) {
         if (vote(message).map(Vote::slot).filter(this::isAhead).isPresent()) {
-            Kept kept = byPeer.computeIfAbsent(from, unused -> new Kept());
+            Kept kept = byPeer.computeIfAbsent(from, _ -> new Kept());
             kept.messages.add(MessageCodec.encode(message));
             kept.bytes += kept.messages.getLast().size();
             while (kept.bytes > PEER_BYTES_MAX) {

@@ -447,6 +447,6 @@ final class FailureDetector {
     }
 
     private Peer peer(int replicaId) {
-        return peers.computeIfAbsent(replicaId, unused -> new Peer());
+        return peers.computeIfAbsent(replicaId, _ -> new Peer());
     }
 }

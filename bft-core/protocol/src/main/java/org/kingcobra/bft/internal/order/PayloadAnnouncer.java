@@ -99,7 +99,7 @@ final class PayloadAnnouncer {
 
     /** An empty batch also counts against the limit. */
     private void send(int to, Message message, long bytes) {
-        var unused = maySend(to, bytes + 1);
+        var _ = maySend(to, bytes + 1);
         state.send(to, message);
     }
 

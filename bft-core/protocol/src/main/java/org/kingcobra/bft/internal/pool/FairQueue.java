@@ -257,8 +257,8 @@ final class FairQueue {
 
     /** Changes the flows of a request. A flow that was empty begins at the virtual time of its level. */
     private void change(Request request, Change change) {
-        Account account = accounts.byId.computeIfAbsent(request.account(), unused -> new Account());
-        Fifo fifo = account.clients.byId.computeIfAbsent(request.client(), unused -> new Fifo());
+        Account account = accounts.byId.computeIfAbsent(request.account(), _ -> new Account());
+        Fifo fifo = account.clients.byId.computeIfAbsent(request.client(), _ -> new Fifo());
         account.start = account.bytes == 0 ? accounts.virtualTime : account.start;
         fifo.start = fifo.bytes == 0 ? account.clients.virtualTime : fifo.start;
         accounts.beginChange(account);

@@ -22,8 +22,7 @@ class FsyncLatenciesTest {
     }
 
     private void sync(int count, long millis) {
-        IntStream.range(0, count)
-                .forEach(unused -> node.replica.fsyncLatencies().onSynced(1_000 * millis));
+        IntStream.range(0, count).forEach(_ -> node.replica.fsyncLatencies().onSynced(1_000 * millis));
     }
 
     private List<Integer> slow() {

@@ -245,7 +245,7 @@ public final class BackupTaker {
                 .setConfiguration(configuration.number())
                 .setCheckpointAt(target == Long.MAX_VALUE ? 0 : target);
         for (int voter : configuration.voters()) {
-            var unused = donors.ask(voter, request).whenComplete((response, failure) -> {
+            var _ = donors.ask(voter, request).whenComplete((response, failure) -> {
                 if (response != null) {
                     responses.put(voter, response);
                 }

@@ -147,7 +147,7 @@ final class DonorPool {
                         .map(Map.Entry::getValue)
                         .toList();
                 if (!valid.isEmpty()) {
-                    var unused = bytes.acquire(response.getSerializedSize());
+                    var _ = bytes.acquire(response.getSerializedSize());
                     return valid;
                 }
                 waitedNanos.merge(donor, PAUSE.toNanos(), Long::sum);

@@ -45,7 +45,7 @@ final class BatchRangeIndex<F> {
     synchronized void add(F file, ChainPoint start, ChainPoint end) {
         if (end.sequence() > start.sequence()) {
             Piece<F> piece = new Piece<>(file, start, end);
-            byLast.computeIfAbsent(end.sequence(), unused -> new ArrayList<>()).add(piece);
+            byLast.computeIfAbsent(end.sequence(), _ -> new ArrayList<>()).add(piece);
             byEnd.put(end, piece);
             batchesMax = Math.max(batchesMax, end.sequence() - start.sequence());
         }

@@ -145,7 +145,7 @@ record HistoryFolder(Path path, Digest historyId) {
 
     /** Sets a file's modification time. If the time is unknown, or the file system refuses, the time of the last write serves. */
     static void date(Path file, long epochMicros) {
-        var unused = epochMicros > 0 && file.toFile().setLastModified(TimeUnit.MICROSECONDS.toMillis(epochMicros));
+        var _ = epochMicros > 0 && file.toFile().setLastModified(TimeUnit.MICROSECONDS.toMillis(epochMicros));
     }
 
     /** Moves a file here. It may come from another disk, so the copy is synced first. */

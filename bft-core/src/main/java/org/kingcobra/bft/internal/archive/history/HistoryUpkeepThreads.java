@@ -44,7 +44,7 @@ public final class HistoryUpkeepThreads implements AutoCloseable {
                 .build();
         serving = Executors.newSingleThreadExecutor(threads);
         turns = Executors.newSingleThreadScheduledExecutor(threads);
-        var unused = turns.scheduleWithFixedDelay(this::turn, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = turns.scheduleWithFixedDelay(this::turn, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     public HistoryWriter writer() {

@@ -104,8 +104,7 @@ final class ClassFiles {
     /** Whether the user wrote a class. A library lies in a jar, and in other packages than the service. */
     boolean isOwn(String name) {
         return own.computeIfAbsent(
-                name,
-                unused -> !name.contains("/") || projects.stream().anyMatch(name::startsWith) || liesInFolder(name));
+                name, _ -> !name.contains("/") || projects.stream().anyMatch(name::startsWith) || liesInFolder(name));
     }
 
     boolean isOwn(CodeSite site) {

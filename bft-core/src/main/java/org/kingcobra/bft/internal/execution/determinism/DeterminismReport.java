@@ -51,7 +51,7 @@ final class DeterminismReport {
         String owner = site.code().owner().name;
         findings.computeIfAbsent(
                 owner.substring(0, owner.lastIndexOf('/') + 1) + line,
-                unused -> line + ": " + problem
+                _ -> line + ": " + problem
                         + reached.trace(site).stream()
                                 .filter(files::isOwn)
                                 .map(each -> "\n      at " + each.place())

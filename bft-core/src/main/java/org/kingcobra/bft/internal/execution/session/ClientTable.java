@@ -227,8 +227,7 @@ public final class ClientTable implements ReplicatedCollection {
             holdingOf(session).sessions.add(session);
         }
         sessions.put(session.owner(), session);
-        byKey.computeIfAbsent(session.owner().client(), unused -> new ArrayList<>(1))
-                .add(session);
+        byKey.computeIfAbsent(session.owner().client(), _ -> new ArrayList<>(1)).add(session);
     }
 
     private List<ClientSession> sessionsOf(ClientId key) {

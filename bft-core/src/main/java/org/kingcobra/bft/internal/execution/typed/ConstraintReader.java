@@ -75,7 +75,7 @@ final class ConstraintReader {
         Stream.of(type.getInterfaces()).forEach(ConstraintReader::of);
         List<RecordComponent> components = type.isRecord() ? List.of(type.getRecordComponents()) : List.of();
         List<String> names = components.stream().map(RecordComponent::getName).toList();
-        List<Rules> rules = components.stream().map(unused -> new Rules()).toList();
+        List<Rules> rules = components.stream().map(_ -> new Rules()).toList();
         String prefix = type.getSimpleName() + ".";
         annotations(type)
                 .findFirst()
@@ -150,7 +150,7 @@ final class ConstraintReader {
         } else if (type instanceof AnnotatedParameterizedType generic) {
             AnnotatedType[] arguments = generic.getAnnotatedActualTypeArguments();
             for (int i = 0; i < arguments.length; i++) {
-                Rules inner = rules.arguments().computeIfAbsent(i, unused -> new Rules());
+                Rules inner = rules.arguments().computeIfAbsent(i, _ -> new Rules());
                 add(inner, arguments[i], arguments[i], where);
                 if (raw != Optional.class
                         && !Collection.class.isAssignableFrom(raw)

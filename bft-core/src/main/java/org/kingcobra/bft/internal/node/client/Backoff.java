@@ -66,8 +66,8 @@ final class Backoff<C> {
 
     /** On BUSY: resend to that replica after a delay that doubles. On BUSY from f+1: halve the window, and report it. */
     void refused(OutgoingEnvelope<C> envelope, int replica, String reason, long nextNumber, long nowMicros) {
-        TreeMap<Integer, Refusal> byReplica = refused.computeIfAbsent(envelope, unused -> new TreeMap<>());
-        Refusal refusal = byReplica.computeIfAbsent(replica, unused -> new Refusal());
+        TreeMap<Integer, Refusal> byReplica = refused.computeIfAbsent(envelope, _ -> new TreeMap<>());
+        Refusal refusal = byReplica.computeIfAbsent(replica, _ -> new Refusal());
         refusal.reason = Ascii.truncate(reason, REASON_CHARACTERS_MAX, "...");
         if (refusal.dueMicros == Long.MAX_VALUE) {
             refusal.delayMicros = Math.min(delayMaxMicros, Math.max(FIRST_DELAY_MICROS, 2 * refusal.delayMicros));

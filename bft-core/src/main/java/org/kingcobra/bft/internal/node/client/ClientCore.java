@@ -476,7 +476,7 @@ public final class ClientCore<C> {
     }
 
     private void repeat(OutgoingEnvelope<C> envelope) {
-        var unused = sent.sentToAll(envelope);
+        var _ = sent.sentToAll(envelope);
         effects.add(new ClientEffect.Repeat<>(envelope.bytes()));
     }
 
@@ -869,7 +869,7 @@ public final class ClientCore<C> {
             envelope.expire(nowMicros, io::successor, this::expireSent);
             if (sent.takeTimeout(envelope, nowMicros, settings.timeoutMicros())) {
                 askAll(envelope);
-                var unused = backoff.forget(envelope);
+                var _ = backoff.forget(envelope);
             } else if (envelope.takeRetry(nowMicros, RETRY_GROWTH_MAX * settings.retryMicros())) {
                 repeat(envelope);
             }

@@ -54,7 +54,7 @@ public final class ReceivedAnswers {
      * loses its oldest, but not one that was believed.
      */
     Optional<ReplicaAnswer> add(int replica, SignedReply reply) {
-        List<ReplicaAnswer> own = byReplica.computeIfAbsent(replica, unused -> new ArrayList<>());
+        List<ReplicaAnswer> own = byReplica.computeIfAbsent(replica, _ -> new ArrayList<>());
         Optional<ReplicaAnswer> answer = read(replica, reply)
                 .filter(added -> !holds(own, claimed -> claimed.reply().equals(added.reply())));
         if (answer.isPresent()) {

@@ -155,9 +155,11 @@ final class ReplicaChoice {
         }
         passedOverUntilMicros.values().removeIf(untilMicros -> untilMicros <= nowMicros);
         while (candidates.size() > needed && candidates.stream().anyMatch(passedOverUntilMicros::containsKey)) {
-            candidates.remove(Collections.max(
-                    candidates,
-                    Comparator.comparing(replica -> passedOverUntilMicros.getOrDefault(replica, Long.MIN_VALUE))));
+            candidates.remove(
+                    /* element */ Collections.max(
+                            candidates,
+                            Comparator.comparing(
+                                    replica -> passedOverUntilMicros.getOrDefault(replica, Long.MIN_VALUE))));
         }
         BitSet repliers = new BitSet();
         for (int i = 0; i < needed; i++) {

@@ -91,7 +91,7 @@ public final class AddressCheck {
 
     /** On PROBE: a voter dials the sender if that is due. Any other member logs what it waits for. */
     void onProbe(int peer, long nowMicros) {
-        self().filter(unused -> dialer.isPresent()).ifPresent(own -> {
+        self().filter(_ -> dialer.isPresent()).ifPresent(own -> {
             if (own.votes()) {
                 newest.get().holder(peer).ifPresent(member -> dialIfDue(peer, member, nowMicros));
             } else {

@@ -89,7 +89,7 @@ final class BackupServer {
             }
             response.addDecisions(decision.get());
             bytes += decision.get().size();
-            var unused = decisionBytes.take(asker, decision.get().size(), nowMicros);
+            var _ = decisionBytes.take(asker, decision.get().size(), nowMicros);
         }
     }
 

@@ -79,7 +79,7 @@ final class BootstrapConsensus {
                 && BootToken.isSigned(token, genesis, genesis.replicas().get(replica), signatures)) {
             tokens.put(replica, token);
             if (tokens.size() == quorum) {
-                var unused = order.submit(BootstrapProof.join(tokens), nowMicros);
+                var _ = order.submit(BootstrapProof.join(tokens), nowMicros);
             }
         }
     }

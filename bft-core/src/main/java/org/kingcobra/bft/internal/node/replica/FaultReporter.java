@@ -89,7 +89,7 @@ final class FaultReporter {
         }
         accusations.values().removeIf(command -> !executor.wouldConvict(command));
         Optional<ByteString> command = confirmation
-                .filter(unused -> mustConfirm)
+                .filter(_ -> mustConfirm)
                 .or(() -> accusations.values().stream().findFirst())
                 .or(() -> nowMicros >= takeOverMicros
                         ? Optional.of(CoreCommands.takeOver(executor.sequence()))

@@ -160,7 +160,7 @@ public final class PendingReads {
     /** A key without a party could make further keys, so no debt is kept for it. */
     private Debt markActive(ClientId key, long nowMicros) {
         ClientId account = executor.get().storage().accounts().of(key);
-        Debt debt = account.isKeyless() ? activeParties.computeIfAbsent(account, unused -> new Debt()) : new Debt();
+        Debt debt = account.isKeyless() ? activeParties.computeIfAbsent(account, _ -> new Debt()) : new Debt();
         debt.activeMicros = nowMicros;
         return debt;
     }
@@ -182,8 +182,7 @@ public final class PendingReads {
         ClientId account = executor.get().turnOf(read.request.client());
         long share = executor.get().storage().accounts().equalPart(account, CLIENTS_MAX * Limits.UNORDERED_READS_MAX);
         if (share > 0 || byAccount.size() < CLIENTS_MAX || byAccount.containsKey(account)) {
-            RoundRobinQueues<ClientId, Held> held =
-                    byAccount.computeIfAbsent(account, unused -> new RoundRobinQueues<>());
+            RoundRobinQueues<ClientId, Held> held = byAccount.computeIfAbsent(account, _ -> new RoundRobinQueues<>());
             held.add(read.request.client(), read);
             byId.put(read.request.id(), read);
             if (held.length() > Math.max(share, Limits.UNORDERED_READS_MAX)) {

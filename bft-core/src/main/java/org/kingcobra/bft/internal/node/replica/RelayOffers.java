@@ -66,7 +66,7 @@ public final class RelayOffers {
         if (!byDigest.put(offer.digest(), offer)) {
             return;
         }
-        RoundRobinQueues<ClientId, Offer> own = byAccount.computeIfAbsent(account, unused -> new RoundRobinQueues<>());
+        RoundRobinQueues<ClientId, Offer> own = byAccount.computeIfAbsent(account, _ -> new RoundRobinQueues<>());
         own.add(relay.client(), offer);
         int share = byDigest.size() > OFFERS_MAX ? OFFERS_MAX / byAccount.size() : OFFERS_MAX;
         if (own.length() > Ints.constrainToRange(share, 1, account.isKeyless() ? OFFERS_MAX : OFFERS_PER_KEY_MAX)) {
@@ -83,7 +83,7 @@ public final class RelayOffers {
     }
 
     private void release(Offer offer) {
-        byAccount.computeIfPresent(offer.account(), (unused, offers) -> {
+        byAccount.computeIfPresent(offer.account(), (_, offers) -> {
             offers.remove(offer.relay().client(), offer);
             return offers.isEmpty() ? null : offers;
         });

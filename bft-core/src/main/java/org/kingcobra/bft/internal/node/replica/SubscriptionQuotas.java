@@ -35,7 +35,7 @@ public final class SubscriptionQuotas {
      * the subscription is not counted.
      */
     public Optional<ClientInstance> add(ClientId account, ClientInstance subscriber) {
-        Multiset<ClientInstance> held = byAccount.computeIfAbsent(account, unused -> LinkedHashMultiset.create());
+        Multiset<ClientInstance> held = byAccount.computeIfAbsent(account, _ -> LinkedHashMultiset.create());
         boolean hasRoom =
                 (account.isKeyless() || size < SUBSCRIPTIONS_MAX) && held.size() < SUBSCRIPTIONS_PER_ACCOUNT_MAX;
         int own = held.count(subscriber);
@@ -63,7 +63,7 @@ public final class SubscriptionQuotas {
     /** Ends this many subscriptions that were counted. */
     public void remove(ClientId account, ClientInstance subscriber, int count) {
         size -= count;
-        byAccount.computeIfPresent(account, (unused, held) -> {
+        byAccount.computeIfPresent(account, (_, held) -> {
             held.remove(subscriber, count);
             return held.isEmpty() ? null : held;
         });

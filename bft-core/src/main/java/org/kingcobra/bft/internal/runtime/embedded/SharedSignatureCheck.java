@@ -37,7 +37,7 @@ final class SharedSignatureCheck implements SignatureCheck {
         Supplier<Boolean> verdict;
         synchronized (verdicts) {
             verdict = verdicts.computeIfAbsent(
-                    question, unused -> Lazy.of(() -> signatures.verify(signer, message, signature)));
+                    question, _ -> Lazy.of(() -> signatures.verify(signer, message, signature)));
             if (verdicts.size() > KEPT_MAX) {
                 verdicts.remove(verdicts.keySet().iterator().next());
             }

@@ -118,8 +118,7 @@ public final class Connection {
 
     /** Begins the TLS handshake. */
     void start() {
-        var unused =
-                channel.closeFuture().addListener(closed -> transport.threads.execute(() -> close(closedByPeer())));
+        var _ = channel.closeFuture().addListener(closed -> transport.threads.execute(() -> close(closedByPeer())));
         TlsContexts.Issued own = transport.tls.issued();
         SslHandler tls = (isDialed ? own.dialing() : own.accepting().get())
                 .newHandler(channel.alloc(), transport.threads.handshakes);
@@ -255,7 +254,7 @@ public final class Connection {
             ByteBuf slice = channel.alloc().directBuffer((int) Math.min(SLICE_BYTES, heldBytes()));
             long taken = fill(slice);
             if (isOpen()) {
-                var unused = channel.writeAndFlush(slice).addListener(written -> holdUnsent(-taken));
+                var _ = channel.writeAndFlush(slice).addListener(written -> holdUnsent(-taken));
             } else {
                 slice.release();
                 holdUnsent(-taken);
@@ -302,7 +301,7 @@ public final class Connection {
     public void close(String reason) {
         if (isOpen()) {
             closeReason = printable(reason);
-            var unused = channel.close();
+            var _ = channel.close();
             transport.threads.execute(this::drain);
             transport.closed(this, closeReason);
         }
@@ -389,7 +388,7 @@ public final class Connection {
 
     /** The keys of the paused connections of its party. */
     private Multiset<ClientId> pausedClients() {
-        return transport.pausedClients.computeIfAbsent(party, unused -> HashMultiset.create());
+        return transport.pausedClients.computeIfAbsent(party, _ -> HashMultiset.create());
     }
 
     private long pauseMicros() {

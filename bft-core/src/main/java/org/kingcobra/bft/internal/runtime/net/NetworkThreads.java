@@ -88,7 +88,7 @@ public final class NetworkThreads implements AutoCloseable {
                 .awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
         for (ExecutorService threads : List.of(handshakes, lookups)) {
             threads.shutdownNow();
-            var unused = Uninterruptibles.awaitTerminationUninterruptibly(threads, CLOSE_TIMEOUT);
+            var _ = Uninterruptibles.awaitTerminationUninterruptibly(threads, CLOSE_TIMEOUT);
         }
     }
 }

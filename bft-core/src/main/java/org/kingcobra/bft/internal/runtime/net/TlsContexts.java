@@ -118,7 +118,7 @@ public final class TlsContexts {
             if (chain.length != 1) {
                 throw new CertificateException("expected one certificate, got " + chain.length);
             }
-            var unused = verify(chain[0]);
+            var _ = verify(chain[0]);
         }
 
         @Override

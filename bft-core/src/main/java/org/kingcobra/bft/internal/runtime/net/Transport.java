@@ -103,7 +103,7 @@ public final class Transport implements AutoCloseable {
 
     /** Takes the port. Connections wait until {@link #start}. */
     public void bind(InetSocketAddress address) throws IOException {
-        var unused = tls.issued().accepting().get(); // The first context takes long to make.
+        var _ = tls.issued().accepting().get(); // The first context takes long to make.
         ChannelFuture bound = new ServerBootstrap()
                 .group(threads.loop)
                 .channel(NioServerSocketChannel.class)
@@ -237,7 +237,7 @@ public final class Transport implements AutoCloseable {
     }
 
     void later(Runnable task, long delayMillis) {
-        var unused = threads.loop.schedule(() -> execute(task), delayMillis, TimeUnit.MILLISECONDS);
+        var _ = threads.loop.schedule(() -> execute(task), delayMillis, TimeUnit.MILLISECONDS);
     }
 
     void dial(Address address, int attempt, Optional<PeerLink> link) {
@@ -271,7 +271,7 @@ public final class Transport implements AutoCloseable {
                 .handler(new ChannelInboundHandlerAdapter())
                 .disableResolver()
                 .connect(host, port);
-        var unused = attempt.addListener(done -> {
+        var _ = attempt.addListener(done -> {
             if (done.isSuccess()) {
                 Connection connection = open(attempt.channel(), host, true);
                 onOpen.accept(connection);
@@ -477,7 +477,7 @@ public final class Transport implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (!isClosed) {
-            var unused = threads.loop
+            var _ = threads.loop
                     .submit(() -> {
                         isClosed = true;
                         var unusedEnd = listener.map(Channel::close);

@@ -60,7 +60,7 @@ public abstract class InterceptingClient extends ForwardingClient implements Rel
         }
         CompletableFuture<Reply> source = start(end, call);
         CompletableFuture<Reply> derived = source.newIncompleteFuture();
-        var unused = source.whenComplete((reply, failure) -> {
+        var _ = source.whenComplete((reply, failure) -> {
             try {
                 end.ended(reply, failure);
             } finally {

@@ -87,7 +87,7 @@ public final class RequestLabels {
 
     private void readSchema() {
         // This throws for a test's client, which has one thread, and for an engine that has no schema.
-        var unused = Relay.of(client);
+        var _ = Relay.of(client);
         Describe.ask(client).entries().stream()
                 .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT)
                 .forEach(entry -> services.put(entry.name(), entry.service()));

@@ -151,7 +151,7 @@ public final class BackupProvider implements Backups.Provider {
                 last.authority().orElseGet(() -> Authority.of(made.orElseThrow().id()));
         long clockMicros = nowMicros();
         Optional<Succession> succession =
-                known.config().filter(unused -> made.isEmpty()).map(old -> lost.succession(clockMicros));
+                known.config().filter(_ -> made.isEmpty()).map(old -> lost.succession(clockMicros));
 
         SortedMap<Integer, Address> addresses = new TreeMap<>();
         (target.replicas().isEmpty() ? addressesOf(last, known) : target.replicas())

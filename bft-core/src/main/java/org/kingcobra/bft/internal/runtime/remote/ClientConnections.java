@@ -229,7 +229,7 @@ final class ClientConnections {
             return;
         }
         ConnectedClient connected = connectedClients.computeIfAbsent(instanceOf(connection), instance -> {
-            ConnectedKey key = keys.computeIfAbsent(instance.client(), unused -> new ConnectedKey());
+            ConnectedKey key = keys.computeIfAbsent(instance.client(), _ -> new ConnectedKey());
             key.instances++;
             return new ConnectedClient(connection, key);
         });
@@ -370,7 +370,7 @@ final class ClientConnections {
         if (some.isEmpty()) {
             return;
         }
-        var unused = replica.afterInputs(
+        var _ = replica.afterInputs(
                 Inbox.OWN,
                 node -> some.forEach(connected -> {
                     BatchExecutor state = node.executor();

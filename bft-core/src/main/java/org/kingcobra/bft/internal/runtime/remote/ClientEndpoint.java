@@ -172,7 +172,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 return;
             }
         }
-        var unused = probe();
+        var _ = probe();
         refusedNanos(ClientConnections.NOT_PERMITTED).ifPresent(client().orElseThrow()::failUnconnectedCallsBefore);
         Duration next = Comparators.min(delay.multipliedBy(2), PROBE_DELAY_MAX);
         later(() -> pollAgain(firstProbe, next), next.toNanos());
@@ -187,11 +187,10 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                     && report.getNumber() >= pollFrom
                     && report.hasMark()
                     && !report.getHistory().isEmpty()) {
-                FirstOperationPoll poll = polls.computeIfAbsent(configurations().newest(), unused -> new HashMap<>())
+                FirstOperationPoll poll = polls.computeIfAbsent(configurations().newest(), _ -> new HashMap<>())
                         .computeIfAbsent(
                                 report.getHistory(),
-                                unused ->
-                                        new FirstOperationPoll(configurations().newest()));
+                                _ -> new FirstOperationPoll(configurations().newest()));
                 poll.add(replicaId, LinkCodec.mark(report.getMark()), report.getFirstFree());
                 poll.result().ifPresent(number -> endPoll(new Digest(report.getHistory()), number));
             }
@@ -341,7 +340,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         Question question = new Question(replica, lastQuestion.incrementAndGet());
         CompletableFuture<ByteString> signature = new CompletableFuture<>();
         attestations.put(question, signature);
-        var unused = signature.thenRun(() -> attestations.keySet().remove(question));
+        var _ = signature.thenRun(() -> attestations.keySet().remove(question));
         send(
                 replica,
                 FrameKind.BACKUP,
@@ -371,7 +370,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         // A far replica lags by its distance, which the first answers have shown.
         Duration grace = Comparators.min(Comparators.max(GRACE, asking.elapsed()), GRACE_MAX);
         for (long tries = grace.dividedBy(POLL); tries > 0 && !areLevel.getAsBoolean(); tries--) {
-            var unused = probe();
+            var _ = probe();
             if (!sleepOneStep()) {
                 break;
             }

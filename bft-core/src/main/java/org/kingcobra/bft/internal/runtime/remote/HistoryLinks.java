@@ -67,7 +67,7 @@ final class HistoryLinks implements HistoryUpkeep.Host {
 
     @Override
     public void suspect(int peer, String reason) {
-        var unused = endpoint.replica.afterInputs(
+        var _ = endpoint.replica.afterInputs(
                 Inbox.OWN, node -> endpoint.replica.peerLog().suspect(peer, reason));
     }
 

@@ -222,7 +222,7 @@ public final class LinkCodec {
 
     public static LinkReport report(ByteString payload) throws InvalidProtocolBufferException {
         LinkReport report = BoundedProtoParser.parse(LinkReport.getDefaultInstance(), payload);
-        var unused = sized(report.getChainHead(), Digest.BYTES);
+        var _ = sized(report.getChainHead(), Digest.BYTES);
         var unusedHistory = sized(report.getHistory(), report.getHistory().isEmpty() ? 0 : Digest.BYTES);
         return report;
     }

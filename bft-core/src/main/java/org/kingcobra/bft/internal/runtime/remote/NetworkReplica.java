@@ -371,7 +371,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     private void markStart() {
         try {
-            var unused = replica.submitAsReplica(CoreCommands.started(endpoint.session));
+            var _ = replica.submitAsReplica(CoreCommands.started(endpoint.session));
         } catch (ClientException e) {
             LOG.debug("replica {} ended before it could mark its start", id());
         }
@@ -649,7 +649,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             foreignPeers = startup.foreignPeers();
             replica.replies().enter(historyId);
             options.history()
-                    .filter(unused -> replica.historyKeeper().isEmpty())
+                    .filter(_ -> replica.historyKeeper().isEmpty())
                     .ifPresent(folder -> keepHistory(folder, historyId));
             clock.beforeStart();
             replica.start();

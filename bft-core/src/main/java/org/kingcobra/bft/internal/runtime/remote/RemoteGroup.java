@@ -279,7 +279,7 @@ abstract class RemoteGroup extends ClientRuntime {
                     topics.size() < SubscriptionQuotas.TOPICS_MAX || topics.containsKey(topic),
                     "too many subscriptions: a client may have at most %s topics. Close a subscription",
                     SubscriptionQuotas.TOPICS_MAX);
-            topics.computeIfAbsent(topic, unused -> new CopyOnWriteArraySet<>()).add(sink);
+            topics.computeIfAbsent(topic, _ -> new CopyOnWriteArraySet<>()).add(sink);
             broadcast(FrameKind.SUBSCRIBE, name);
         }
     }

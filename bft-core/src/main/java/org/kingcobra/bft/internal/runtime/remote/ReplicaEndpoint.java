@@ -398,7 +398,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         if (request.hasAttest()
                 && !connection.isMonitor()
                 && replica.historyKeeper().isPresent()) {
-            var unused = replica.historyKeeper()
+            var _ = replica.historyKeeper()
                     .get()
                     .attest(
                             clients.queueOf(connection),
@@ -416,7 +416,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         } else if (owner.isCleared()) {
             int queue = clients.queueOf(connection);
             // Each party has a rate of its own, under the number of its queue.
-            var unused = replica.answerBackup(replicaId < 0 ? queue : replicaId, queue, connection.key(), request)
+            var _ = replica.answerBackup(replicaId < 0 ? queue : replicaId, queue, connection.key(), request)
                     .thenAccept(response ->
                             transport.execute(() -> connection.send(FrameKind.BACKUP, response.toByteString())));
             return;

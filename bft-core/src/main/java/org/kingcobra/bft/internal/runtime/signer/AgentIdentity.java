@@ -46,7 +46,7 @@ public record AgentIdentity(ClientId id, Path socket) implements Identity {
         }
         ByteString blob = ByteString.copyFrom(Base64.getDecoder().decode(line.group(1)));
         AgentIdentity key = new AgentIdentity(new ClientId(blob.substring(blob.size() - ClientId.BYTES)), socket);
-        var unused = key.request(ByteString.copyFromUtf8("kingcobra checks its signer"));
+        var _ = key.request(ByteString.copyFromUtf8("kingcobra checks its signer"));
         return key;
     }
 

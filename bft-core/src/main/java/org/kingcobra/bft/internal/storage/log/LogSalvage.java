@@ -38,14 +38,13 @@ public final class LogSalvage {
         this.storage = storage;
         for (long index : LogFiles.numbers(storage, LogFiles.SEGMENT)) {
             SegmentHeader.of(storage.read(SegmentWriter.file(index)))
-                    .ifPresent(header -> salts.computeIfAbsent(header.owner(), unused -> new TreeSet<>())
+                    .ifPresent(header -> salts.computeIfAbsent(header.owner(), _ -> new TreeSet<>())
                             .add(header.salt()));
         }
         for (long sequence : LogFiles.numbers(storage, LogFiles.SNAPSHOT).descendingSet()) {
             SnapshotFiles.header(storage, sequence)
                     .ifPresent(header -> MessageCodec.decodeCertificate(header.getCheckpoint())
-                            .ifPresent(
-                                    checkpoints.computeIfAbsent(header.getOwner(), unused -> new ArrayList<>())::add));
+                            .ifPresent(checkpoints.computeIfAbsent(header.getOwner(), _ -> new ArrayList<>())::add));
         }
     }
 

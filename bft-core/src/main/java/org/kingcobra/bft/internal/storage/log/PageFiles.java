@@ -248,7 +248,7 @@ public final class PageFiles implements PageStore {
             Location at = requireNonNull(stored.location);
             if (stored.pass != pass) {
                 stored.pass = pass;
-                needed = at.file == file ? needed : byFile.computeIfAbsent(at.file, unused -> new Needed());
+                needed = at.file == file ? needed : byFile.computeIfAbsent(at.file, _ -> new Needed());
                 file = at.file;
                 needed.bytes += at.storedBytes();
                 (at.indexBytes == Location.INDEX_LOST ? needed.withLostIndex : needed.pages).add(page);
@@ -347,7 +347,7 @@ public final class PageFiles implements PageStore {
         for (Digest due : scrubSchedule.takeDue(epochMicros / 1_000_000, byDigest.keySet())) {
             StoredPage stored = byDigest.get(due);
             if (stored != null && stored.verified().isPresent()) {
-                var unused = stored.storedIndex();
+                var _ = stored.storedIndex();
             }
         }
     }

@@ -33,7 +33,7 @@ import org.kingcobra.bft.internal.storage.log.SegmentWriter.LogEnd;
 final class Recovery {
     private static final Comparator<ReadSegment> BY_AGE = Comparator.comparingLong(
                     (ReadSegment segment) -> segment.header().start())
-            .thenComparing(segment -> segment.header().index());
+            .thenComparingLong(segment -> segment.header().index());
 
     private final LogSettings settings;
     private final SnapshotFiles snapshots;

@@ -499,7 +499,7 @@ public final class ReplicaLog {
             snapshots.sequences().headSet(syncedSnapshots.firstKey()).forEach(this::drop);
             Certificate older = syncedSnapshots.firstEntry().getValue();
             if (isAlive && writer.isBehind(older)) { // That snapshot was not synced yet when the newer one was written.
-                var unused = cut(Optional.of(older)); // If this is refused, the next checkpoint truncates.
+                var _ = cut(Optional.of(older)); // If this is refused, the next checkpoint truncates.
             }
         }
     }

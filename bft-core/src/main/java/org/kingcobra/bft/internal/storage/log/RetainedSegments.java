@@ -92,13 +92,13 @@ public final class RetainedSegments implements DecisionLog {
 
     /** Indexes the next record of the log. */
     void add(LogRecord entry, Place place, int frameBytes, long salt) {
-        Segment segment = segments.computeIfAbsent(place.segment(), unused -> new Segment(salt, last));
+        Segment segment = segments.computeIfAbsent(place.segment(), _ -> new Segment(salt, last));
         segment.bytes += frameBytes;
         segment.highestSequence =
                 Math.max(segment.highestSequence, Retention.of(entry).sequence());
         if (entry instanceof LogRecord.Wrote wrote) {
             undecided
-                    .computeIfAbsent(wrote.write().slot().sequence(), unused -> new TreeMap<>())
+                    .computeIfAbsent(wrote.write().slot().sequence(), _ -> new TreeMap<>())
                     .put(wrote.batch().digest(), written(wrote.batch(), place));
         } else if (entry instanceof LogRecord.Decided decided
                 && decided.decision().sequence() > last) {

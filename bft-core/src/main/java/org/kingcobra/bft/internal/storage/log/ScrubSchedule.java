@@ -59,7 +59,7 @@ final class ScrubSchedule {
         while (due.size() < pagesMax && !planned.isEmpty() && planned.element().second() <= second) {
             due.add(planned.remove().page());
         }
-        return due;
+        return List.copyOf(due);
     }
 
     private void plan(long second, int period, Collection<Digest> pages) {

@@ -106,7 +106,7 @@ public final class Journal {
 
     /** The one object of a class that these collections share. The first call creates it. */
     public <T> T shared(Class<T> type, Function<Journal, T> factory) {
-        return type.cast(shared.computeIfAbsent(type, unused -> factory.apply(this)));
+        return type.cast(shared.computeIfAbsent(type, _ -> factory.apply(this)));
     }
 
     /** Lets a collection that defers its writes make them at each {@link #commit}. */

@@ -154,7 +154,7 @@ public final class StateSpace {
         collections.forEach((collection, contents) -> {
             if (!recorded.contains(collection)) {
                 unrecorded.computeIfAbsent(
-                        collection, unused -> new Initial(contents.pages().size(), contents.root()));
+                        collection, _ -> new Initial(contents.pages().size(), contents.root()));
             }
         });
         recorded.forEach(unrecorded::remove);

@@ -428,7 +428,7 @@ final class Download {
     }
 
     private void exclude(int donor, String description) {
-        donors.remove((Integer) donor);
+        donors.remove(/* element */ (Integer) donor);
         pausedUntilMicros.remove(donor);
         cancel(asked -> asked.getKey() == donor);
         effects.accept(new TransferEffect.Suspect(donor, "sent " + description));

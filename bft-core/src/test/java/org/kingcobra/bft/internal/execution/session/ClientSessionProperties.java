@@ -25,7 +25,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 /** Rule 16, against a sorted map: a session knows exactly the executed operations from its floor upwards. */
 class ClientSessionProperties {
     /** The effect of one envelope: the rise of the floor, and the operations that it executes from there. */
-    private record Step(long floorRise, int offset, int operations, int resultBytes) {}
+    record Step(long floorRise, int offset, int operations, int resultBytes) {}
 
     @Property(tries = 500)
     @Tag("heavy")

@@ -51,7 +51,7 @@ class ForgottenClientsProperties {
     private static final RequestedOperation OPERATION = new RequestedOperation(1, ByteString.EMPTY);
 
     /** One envelope of a batch: a new one of a client, or an old one once more. */
-    private record Step(boolean isOld, int which, int operations, boolean isLate) {}
+    record Step(boolean isOld, int which, int operations, boolean isLate) {}
 
     private final Map<OperationId, Integer> executions = new TreeMap<>();
 

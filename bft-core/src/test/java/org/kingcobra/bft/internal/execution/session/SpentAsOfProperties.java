@@ -41,7 +41,7 @@ class SpentAsOfProperties {
     }
 
     /** An envelope of one client, with a range of the numbers from 1 to 9. */
-    private record Request(int client, int first, int count, int floor) {
+    record Request(int client, int first, int count, int floor) {
         Envelope envelope() {
             RequestedOperation operation = new RequestedOperation(1, ByteString.EMPTY);
             return new Envelope(

@@ -63,7 +63,7 @@ class BootstrapConsensusTest {
         }
 
         void boot(int id) {
-            List<LogRecord> log = logs.computeIfAbsent(id, unused -> new ArrayList<>());
+            List<LogRecord> log = logs.computeIfAbsent(id, _ -> new ArrayList<>());
             BootstrapConsensus bootstrap = new BootstrapConsensus(
                     GENESIS,
                     KEYS.get(id),
@@ -145,7 +145,7 @@ class BootstrapConsensusTest {
             Start start = new Start("first", 0, 1, 2).run(steps);
             start.network.clear();
             IntStream.of(start.ids).forEach(start::boot);
-            var unused = start.agreed();
+            var _ = start.agreed();
         }
     }
 

@@ -250,7 +250,7 @@ final class InMemoryGroup {
                 todo.add(onTheirWay.remove().what());
             }
             for (Node replica : nodes) {
-                var unused = replica.worksOn();
+                var _ = replica.worksOn();
             }
             settle();
         }

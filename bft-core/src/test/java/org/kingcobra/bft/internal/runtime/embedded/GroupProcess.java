@@ -42,7 +42,7 @@ public final class GroupProcess {
         for (long i = 0; true; i++) {
             room.acquireUninterruptibly();
             String line = run + "." + i;
-            var unused = untyped(clients.get((int) (i % CLIENTS)))
+            var _ = untyped(clients.get((int) (i % CLIENTS)))
                     .submit(Chronicle.TAG, Chronicle.line(line))
                     .thenAccept(reply -> System.out.println(ACKNOWLEDGED + line + ";"))
                     .whenComplete((done, failed) -> room.release());

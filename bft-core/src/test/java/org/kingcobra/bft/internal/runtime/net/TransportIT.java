@@ -120,7 +120,7 @@ class TransportIT {
 
         @Override
         public void afterFrames(Connection connection, Runnable task) {
-            var unused = reading.thenRun(task);
+            var _ = reading.thenRun(task);
         }
 
         @Override

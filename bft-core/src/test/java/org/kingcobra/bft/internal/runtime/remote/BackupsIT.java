@@ -232,7 +232,7 @@ class BackupsIT {
                             now.sign(id, ContractGroup.replica(id), SignedKind.ACCEPT, slot, batch.digest())
                                     .signature()));
             decisions.add(new Message.Decided(new Certificate(SignedKind.ACCEPT, slot, batch.digest(), votes), batch));
-            var unused = old.executor().apply(new DecidedBatch(next, batch.envelopes(), batch.digests()));
+            var _ = old.executor().apply(new DecidedBatch(next, batch.envelopes(), batch.digests()));
         }
         Path file = folder.resolve("forged-" + last);
         BackupFile.write(

@@ -48,7 +48,7 @@ class GroupFileTest {
     void anEditedFileIsRefusedWithTheReason(String before, String after, String expected, @TempDir Path folder)
             throws IOException {
         Path file = folder.resolve(GroupConfig.FILE_NAME);
-        var unused = saved(file);
+        var _ = saved(file);
         Files.writeString(file, Files.readString(file).replace(before, after));
         String message = assertThrows(GroupStartException.class, () -> GroupConfig.load(file))
                 .toString();

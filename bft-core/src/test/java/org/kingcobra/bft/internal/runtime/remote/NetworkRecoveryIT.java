@@ -56,7 +56,7 @@ class NetworkRecoveryIT {
             group.start(0, 1, 2);
             Client client = group.client(Identities.generate());
             List<String> events = new CopyOnWriteArrayList<>();
-            var unused = client.on(Chronicle.Appended.class, event -> events.add(event.text()));
+            var _ = client.on(Chronicle.Appended.class, event -> events.add(event.text()));
             assertEquals(0, append(client, "three"));
             group.start(3);
             assertEquals(false, group.server(3).endpoint.replica.inspectNode(ReplicaNode::isLaterIncarnation));
@@ -164,7 +164,7 @@ class NetworkRecoveryIT {
                 authority.permit(lateKey);
                 authority.serve(ClientPolicy.LISTED);
                 assertEquals(2, append(client, "earlier"));
-                var unused = late.on(Chronicle.Appended.class, event -> events.add(event.text()));
+                var _ = late.on(Chronicle.Appended.class, event -> events.add(event.text()));
                 assertEquals(3, append(client, "public"));
                 await(() -> events.equals(List.of("public")));
                 authority.revoke(lateKey.id());

@@ -158,7 +158,7 @@ class PartiesIT {
         Client own = clerkOf("a");
         Client spy = clerkOf("b");
         List<String> heard = new CopyOnWriteArrayList<>();
-        var unused = spy.on(Noted.class, "a", event -> heard.add(event.text()));
+        var _ = spy.on(Noted.class, "a", event -> heard.add(event.text()));
         RequestIds.call(own, "invoice", new Note("secret"));
 
         assertEquals("secret", own.call(new Show("a")));
@@ -339,7 +339,7 @@ class PartiesIT {
         assertFalse(Files.exists(folder.resolve("new-a")));
 
         for (String name : NAMES) {
-            var unused = complete(honest, name, a, b, c);
+            var _ = complete(honest, name, a, b, c);
         }
         Path file = folder.resolve("new-d").resolve(GroupConfig.FILE_NAME);
         GroupConfig next = GroupConfig.load(file);

@@ -87,7 +87,7 @@ class PartyRulesTest {
         Proposal first = proposeErasure();
         party("b").retract();
         assertWaits(() -> group.client("b").call(new Erase("c")));
-        var unused = proposeErasure();
+        var _ = proposeErasure();
         assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> party("c").approve(first));
         assertEnds(
                 CoreStatus.PROPOSAL_REFUSED, () -> party("c").approve(new Proposal(2, 0, first.encoded(), List.of())));

@@ -44,7 +44,7 @@ class RemoteClientTest {
                 "127.0.0.1", requireNonNull(group.config.addresses().get(0)).port());
         Client reader = group.client(group.config.withAddress(1, alias), Identities.generate());
         List<String> events = new CopyOnWriteArrayList<>();
-        var unused = reader.on(Chronicle.Appended.class, event -> events.add(event.text()));
+        var _ = reader.on(Chronicle.Appended.class, event -> events.add(event.text()));
         List<String> written = List.of("first", "0123456789".repeat(60_000), "last");
         for (String line : written) {
             assertEquals(

@@ -97,8 +97,8 @@ class ContentChunkerProperties {
     void aStateThatIsKeptElsewhereShiftsAndKeepsItsChunks() {
         ByteString before = bytes(new Random(3), 3_000_000);
         ByteString after = ByteString.copyFromUtf8("more").concat(before);
-        Set<Page> news = new HashSet<>(new WholeState(() -> after, unused -> {}, 1 << 16).pages());
-        news.removeAll(new HashSet<>(new WholeState(() -> before, unused -> {}, 1 << 16).pages()));
+        Set<Page> news = new HashSet<>(new WholeState(() -> after, _ -> {}, 1 << 16).pages());
+        news.removeAll(new HashSet<>(new WholeState(() -> before, _ -> {}, 1 << 16).pages()));
         assertTrue(news.size() < 5, () -> news.size() + " new chunks");
     }
 }

@@ -36,7 +36,7 @@ class ReplicatedMapProperties {
         RESTORE
     }
 
-    private record Step(Kind kind, String key, String value) {}
+    record Step(Kind kind, String key, String value) {}
 
     private record Mark(int journal, TreeMap<String, String> map, String cell) {}
 

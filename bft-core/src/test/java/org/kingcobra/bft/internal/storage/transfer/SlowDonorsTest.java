@@ -27,7 +27,7 @@ class SlowDonorsTest {
 
     private final List<StateTransfer> replicas = new ArrayList<>();
     private final PriorityQueue<Letter> onTheirWay =
-            new PriorityQueue<>(Comparator.comparingLong(Letter::atMicros).thenComparing(Letter::number));
+            new PriorityQueue<>(Comparator.comparingLong(Letter::atMicros).thenComparingLong(Letter::number));
     private Optional<TransferEffect.Install> installed = Optional.empty();
     private long nowMicros = 1;
     private long delayMicros = 10;

@@ -57,7 +57,7 @@ final class FisherSolver {
     }
 
     Equilibrium<Rational> solveExactly() {
-        var unused = attempt(Arithmetic.DOUBLE); // This run only finds a good support to start from.
+        var _ = attempt(Arithmetic.DOUBLE); // This run only finds a good support to start from.
         return exact();
     }
 
