@@ -30,6 +30,9 @@ import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.MessagingCommands.GrantRight;
+import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.Right;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.TypeId;
 import org.kingcobra.market.TypeTerms;
@@ -71,6 +74,8 @@ class EndlessCommandsTest {
         seller.call(new DefineType(FREE, "goods", Optional.empty(), DISPUTABLE));
         seller.call(new RegisterOffer(FREE, "goods", 0, 0, Optional.empty()));
         seller.call(new CreateTopic("news"));
+        seller.call(new GrantRight("news", Right.PUBLISH, new Grantee.Everybody()));
+        seller.call(new GrantRight("news", Right.SUBSCRIBE, new Grantee.Everybody()));
         int keyUses = switch (flood) {
             case MEMBERS, SUBSCRIPTIONS -> 1;
             case CITATIONS, OFFERS -> REPEATS;

@@ -2,6 +2,9 @@ package org.kingcobra.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +29,9 @@ final class HeapGuard {
     private final SoftReference<Object> canary = new SoftReference<>(new Object());
     private final byte[] lastWords =
             "kingcobra: this process has run out of memory, and exits. If that recurs, raise -Xmx\n".getBytes(UTF_8);
+    /** {@code System.err} allocates when it first buffers a text. */
+    private final FileOutputStream errors = new FileOutputStream(FileDescriptor.err);
+
     private final long polls;
     private volatile boolean hasLostThread;
 
@@ -52,7 +58,7 @@ final class HeapGuard {
         Thread hook = new Thread(() -> {});
         runtime.addShutdownHook(hook);
         runtime.removeShutdownHook(hook);
-        System.err.write(guard.lastWords, 0, 0);
+        guard.say(0);
         Thread thread = new Thread(() -> guard.watch(runtime), "kingcobra-heap-guard");
         thread.setDaemon(true);
         thread.start();
@@ -75,9 +81,17 @@ final class HeapGuard {
             for (long poll = 0; poll < polls; poll++) {
                 LockSupport.parkNanos(POLL_NANOS);
             }
-            System.err.write(lastWords, 0, lastWords.length);
+            say(lastWords.length);
         } finally {
             runtime.halt(ExitCode.GROUP_FAILED);
+        }
+    }
+
+    private void say(int length) {
+        try {
+            errors.write(lastWords, 0, length);
+        } catch (IOException _) {
+            // The exit status still tells it.
         }
     }
 }

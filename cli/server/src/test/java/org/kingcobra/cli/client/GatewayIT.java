@@ -45,6 +45,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.qpid.protonj2.client.Delivery;
 import org.apache.qpid.protonj2.client.Receiver;
 import org.junit.jupiter.api.AfterAll;
@@ -280,11 +281,10 @@ class GatewayIT {
     }
 
     private static void dropConnection(String id) throws Exception {
-        for (var connection : BROKER.getBroker().getClients()) {
-            if (id.equals(connection.getConnectionId())) {
-                connection.stop();
-            }
-        }
+        ((RegionBroker) BROKER.getRegionBroker())
+                .getConnectionContext(id)
+                .getConnection()
+                .stop();
     }
 
     @Test

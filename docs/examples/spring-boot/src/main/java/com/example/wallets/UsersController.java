@@ -43,7 +43,8 @@ class UsersController {
         String partyName =
                 registrar.call(new PermitOf(registrar.id())).orElseThrow().party();
         PermitClient consent = PermitClient.signedBy(key, registrar.groupId(), partyName, KeyRecovery.BY_PARTY);
-        ClientId id = registrar.call(consent);
+        // The group would refuse the consent of a key that has been replaced or revoked.
+        ClientId id = registrar.call(new PermitOf(key.id())).isPresent() ? key.id() : registrar.call(consent);
         registrar.call(new Open(user.name(), id, recoveryHash));
         return new User(user.name(), id);
     }

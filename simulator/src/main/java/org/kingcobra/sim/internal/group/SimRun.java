@@ -108,7 +108,7 @@ public final class SimRun {
         if (scenario.deployment().spareReplicas() > 0) {
             group.observe(operator);
             operator.start(scenario.healAtMicros());
-        } else if (group.workload().hasCustomers()) {
+        } else if (group.workload().hasCustomers() && !group.clients().isEmpty()) {
             operator.startPermitting();
         }
         List<OperatorScript> scripts = new ArrayList<>(List.of(operator));

@@ -20,6 +20,7 @@ import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.sim.internal.actors.ClientRequestGenerator;
@@ -85,12 +86,12 @@ final class PermitChecks {
 
     private void checkStandings() {
         List<PersonalDataService.ShowKey> questions =
-                Lists.transform(keys, key -> new PersonalDataService.ShowKey(key.id()));
+                Lists.transform(keys, key -> new PersonalDataService.ShowKey(ClientKey.of(key.id())));
         Iterator<Reply> replies = group.callAll(
                         business.operator(group), Lists.transform(questions, RequestedOperation::of))
                 .iterator();
         for (PersonalDataService.ShowKey question : questions) {
-            ClientId key = question.key();
+            ClientId key = question.key().asId();
             var expected = new PersonalDataService.KeyStanding(
                     model.ownerOf(key),
                     model.isViewer(key)

@@ -67,11 +67,12 @@ final class ScarceResourceService {
         });
         service.action(Notice.class, (notice, call) -> call.publish(notice));
         service.command(NextTicket.class, (ticket, call) -> call.nextId());
-        service.query(
-                HoldingsOf.class,
-                asked -> new Holdings(
-                        files.withPrefix(asked.party()).size(),
-                        rented.get(asked.party()).orElse(0L),
-                        motto.get()));
+        service.publicly()
+                .query(
+                        HoldingsOf.class,
+                        asked -> new Holdings(
+                                files.withPrefix(asked.party()).size(),
+                                rented.get(asked.party()).orElse(0L),
+                                motto.get()));
     }
 }

@@ -30,9 +30,11 @@ final class StampOffice {
             stamps.put((long) stamps.size(), Factoring.party(call) + stamp.text());
             stamp.ending().happen();
         });
-        service.query(
-                ListStamps.class,
-                query -> new StampList(
-                        List.copyOf(stamps.view().values()), hotfix == Hotfix.OF_ANSWERS ? -1 : sign * heard.get()));
+        service.publicly()
+                .query(
+                        ListStamps.class,
+                        query -> new StampList(
+                                List.copyOf(stamps.view().values()),
+                                hotfix == Hotfix.OF_ANSWERS ? -1 : sign * heard.get()));
     }
 }

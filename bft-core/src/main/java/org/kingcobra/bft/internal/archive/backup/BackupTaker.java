@@ -136,9 +136,10 @@ public final class BackupTaker {
             if (sequences.length < oneCorrect) {
                 break;
             }
-            long vouched = Math.min(
-                    sequences[sequences.length - oneCorrect],
-                    target + 2L * group.rules().checkpointInterval());
+            // Batches after the next checkpoint are no progress, because a split group orders them without ever
+            // agreeing on it.
+            long interval = group.rules().checkpointInterval();
+            long vouched = Math.min(sequences[sequences.length - oneCorrect], (target / interval + 1) * interval);
             if (vouched > reached) {
                 reached = vouched;
                 stalled.reset().start();
