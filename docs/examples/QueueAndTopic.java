@@ -28,7 +28,6 @@ public class QueueAndTopic {
                     bob, "jobs", 8, item -> handled.complete(item.body().toStringUtf8()))) {
                 System.out.println(handled.join()); // prints: resize 17
             }
-
             for (QueueItem letter : alice.call(new ListDeadLetters("jobs", 0))) {
                 alice.call(new RequeueDeadLetters("jobs", List.of(letter.number())));
             }
@@ -37,7 +36,6 @@ public class QueueAndTopic {
             alice.call(new CreateTopic("news"));
             long next = bob.call(new Subscribe("news"));
             alice.call(new PublishMessage("news", ByteString.copyFromUtf8("open on Sunday")));
-
             var heard = new CompletableFuture<String>();
             try (Subscriber news = Subscriber.start(
                     bob, "news", message -> heard.complete(message.body().toStringUtf8()))) {

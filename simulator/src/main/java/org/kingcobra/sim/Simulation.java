@@ -102,7 +102,7 @@ public final class Simulation {
                         .withDeferralBytesMax(SwarmParameters.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
                         .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover")))
                         .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term"))))
-                .with(load(random, swarm, workload.stretch(RandomStream.named(seed, "stretch")))
+                .with(load(random, swarm, RandomStream.named(seed, "stretch").pick(List.of(1, 1, workload.stretch())))
                         .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)))
                 .healingAt(swarm.healAtMicros())
                 .with(plan)

@@ -22,6 +22,8 @@ import org.kingcobra.launcher.Launcher;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import picocli.CommandLine;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
@@ -40,6 +42,7 @@ class DeploymentTest {
 
     /** The model keeps unknown fields in a map, unless it is told otherwise. */
     private static final ObjectMapper STRICT = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .withCoercionConfig(
                     LogicalType.Textual,
@@ -102,7 +105,7 @@ class DeploymentTest {
                 job.replace("fieldPath", "fieldpath"),
                 job.replace("\"True\"", "true"),
                 job.replace(": 20", ": '20'"))) {
-            assertThrows(IllegalArgumentException.class, () -> parse(wrong, Job.class));
+            assertThrows(DatabindException.class, () -> parse(wrong, Job.class));
         }
     }
 

@@ -52,7 +52,13 @@ final class Terminal implements AutoCloseable {
                 folder.resolve("kingcobra"),
                 "#!/bin/sh\nexec '"
                         + String.join(
-                                "' '", ChildJvm.quick().command(Launcher.class).command()) + "' \"$@\"\n");
+                                "' '",
+                                ChildJvm.quick(
+                                                "--enable-native-access=ALL-UNNAMED",
+                                                "--sun-misc-unsafe-memory-access=allow")
+                                        .command(Launcher.class)
+                                        .command())
+                        + "' \"$@\"\n");
         assertTrue(launcher.toFile().setExecutable(true));
         return new Terminal(folder, Map.of("PATH", folder + ":" + System.getenv("PATH")), folder);
     }

@@ -59,8 +59,8 @@ public interface Workload {
         return false;
     }
 
-    /** How many times as long as the phase of faults the clients work in a random schedule. */
-    default int stretch(RandomStream random) {
+    /** How many times as long as the phase of faults the clients work in every third random schedule. */
+    default int stretch() {
         return 1;
     }
 

@@ -350,8 +350,10 @@ class ColdChainTest {
     /** Random values seldom hit these limits. The checks above judge the answers. */
     private static void termsAtTheirLimits(ServiceHarness harness) {
         Client shipper = fund(harness, "client 0"), carrier = fund(harness, "client 1");
+        // A command may name only permitted clients, and the simulation has five sensors.
         List<ClientId> probes = IntStream.range(0, 10)
-                .mapToObj(number -> ServiceHarness.identity("sensor " + number).id())
+                .mapToObj(number -> ServiceHarness.identity((number < 5 ? "sensor " : "arbiter ") + number % 5)
+                        .id())
                 .toList();
         List.of(0, 1, 30, 31)
                 .forEach(days -> shipper.submit(new Book(carrier.id(), 1_001, -20, days, probes.subList(0, 3))));

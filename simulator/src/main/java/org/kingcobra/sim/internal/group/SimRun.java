@@ -162,7 +162,15 @@ public final class SimRun {
         long timeouts = scenario.firstSize().f() + 3L;
         return scenario.healAtMicros()
                 + timeouts * TIMEOUT_FACTOR_MAX * scenario.settings().leaderTimeoutMicros()
-                + travelMicros();
+                + travelMicros()
+                + pausesMicros();
+    }
+
+    /** The clients of a stretched workload go on long after the faults. Only answers gain time, so a stalled group gains none. */
+    private long pausesMicros() {
+        return group.workload().stretch() > 1
+                ? answeredOperations * scenario.load().thinkMicros()
+                : 0;
     }
 
     /**

@@ -1,7 +1,6 @@
 package org.kingcobra.workload.market;
 
 import com.google.common.collect.ImmutableList;
-import java.util.List;
 import org.kingcobra.bft.Client;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
@@ -36,8 +35,8 @@ public final class QueueWorkload extends ActivityWorkload {
 
     /** The answer to a request id expires only after more than sixty clock readings. */
     @Override
-    public int stretch(RandomStream random) {
-        return random.pick(List.of(1, 1, LONG_STRETCH));
+    public int stretch() {
+        return LONG_STRETCH;
     }
 
     @Override

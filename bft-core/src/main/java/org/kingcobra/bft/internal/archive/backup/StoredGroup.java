@@ -266,6 +266,7 @@ public final class StoredGroup {
             throws MalformedStateException {
         Restored start = newestCheckpoint(sources, mounts, /* isWhole= */ true);
         start.executor().observedBy(observer);
+        boolean wasHalted = isHalted(start.executor()); // The first batch of the replay would migrate the state.
         DecisionReplay replay = new DecisionReplay(start, sources, lastBatch);
         while (replay.advance()) {
             requireKnownChain(start.group(), start.executor().configurations());
@@ -276,6 +277,7 @@ public final class StoredGroup {
             if (each.voted() > state.executor().sequence()
                     && state.executor().sequence() < lastBatch
                     && !replay.hasStoppedAtChange()
+                    && !wasHalted
                     && !isHalted(state.executor())) {
                 state.warnings()
                         .add(each.source() + " knows of batches up to " + each.voted()
