@@ -23,6 +23,7 @@ public final class ClientNotPermittedException extends ClientException {
                                 ? ": this key's party is suspended. Ask the other parties for 'kingcobra govern suspend --lift'"
                                 : ": the group does not serve this key, " + key.abbreviated()
                                         + ". If it was replaced, use the new one."
+                                        + " If it was revoked, ask for 'kingcobra govern reinstate NAME'."
                                         + " Otherwise ask the authority or a party to run 'kingcobra govern permit NAME'."
                                         + " If they lack the key file, send them your consent from 'kingcobra client key NAME PARTY' to use in place of NAME"));
     }

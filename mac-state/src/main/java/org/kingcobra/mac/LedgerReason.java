@@ -20,7 +20,7 @@ enum LedgerReason implements Reason {
     READ_THE_HISTORY(
             "the ledger no longer keeps the account's next payment: ask for a later time, or export the group's history"),
     ESCROW_VALUE("the escrow holds {0}"),
-    PAYEE_NOT_SERVED("the receiver could not spend the money: it must be permitted again first, and not as a viewer"),
+    PAYEE_NOT_SERVED("the receiver could not spend the money: it must be reinstated first, and be no viewer"),
     PAYEE_NOT_LISTED(
             "{0} is neither a permitted client nor the account of a mounted service: check the payee's id, or have it permitted with 'kingcobra govern permit'"),
     PAYEE_IS_A_LATER_KEY("this is a later key of a client: pay to that client's id, {0}"),
@@ -48,7 +48,7 @@ enum LedgerReason implements Reason {
             "only a service with a grant pays for another account, or the issuer after it has frozen that account"),
     FROZEN("the payer's account in {0} is frozen: ask that asset's issuer to lift the freeze"),
     FROZEN_BY_ANOTHER("another service or the issuer has frozen this account: ask the issuer to lift that freeze"),
-    PAYER_NOT_SERVED("no money leaves the account of a revoked client: it must be permitted again first"),
+    PAYER_NOT_SERVED("no money leaves the account of a revoked client: it must be reinstated first"),
 
     // Minting
     PROOF_OF_WORK_DIGITS("expected proof of work of {0} digits for each coin: call MacClient.mint"),

@@ -54,6 +54,7 @@ class GuaranteesTest {
         for (String module : List.of(
                 "bft-core/protocol",
                 "bft-core",
+                "mac-state",
                 "simulator",
                 "cli/server",
                 "simulator/workloads",

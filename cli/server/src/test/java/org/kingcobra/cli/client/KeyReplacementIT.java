@@ -64,6 +64,7 @@ class KeyReplacementIT {
             run(0, "govern --as ada replace-key ada phone");
             run(0, "govern revoke phone");
             run(0, "govern --as desk replace-key phone " + run(0, "govern --as tablet prove-key " + id));
+            expect(1, "govern permit tablet", "govern reinstate");
             run(0, "govern permit " + tablet);
             expect(0, "govern clients", id + " tablet: permitted, customer, recoverable, current key " + tablet);
             expect(0, "client mint 9 tablet", "to=ada");
