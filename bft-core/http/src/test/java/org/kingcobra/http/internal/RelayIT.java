@@ -421,7 +421,7 @@ class RelayIT {
                 .toByteString();
 
         assertTrue(Relay.of(carrier).check(padded).toOptional().isEmpty());
-        assertResponse(400, "padding", post(relay, padded));
+        assertResponse(400, "no group fields", post(relay, padded));
     }
 
     @Test
