@@ -23,7 +23,12 @@ public enum DiskOutcome {
      * The disk holds a copy from a random earlier time. Only replicas that begin with empty folders are copied. Without
      * a copy, the disk holds the synced data.
      */
-    OLD_COPY(Memory.PERHAPS_LESS_THAN_IT_SEEMS);
+    OLD_COPY(Memory.PERHAPS_LESS_THAN_IT_SEEMS),
+    /**
+     * Only the process has died, because the sync of some files has failed. As on Linux, their unsynced data stays
+     * cached, and no later sync writes it.
+     */
+    FAILED_SYNC(Memory.WHOLE);
 
     /** The votes that the replica still has. */
     private enum Memory {

@@ -3,10 +3,14 @@ package org.kingcobra.sim.internal.kernel;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Range;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.storage.log.FailedSync;
 import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.storage.log.VoteRing;
 import org.kingcobra.bft.model.Digest;
@@ -104,6 +109,12 @@ public final class SimDisk implements Storage {
     /** The files at the last {@link #keepCopy}. */
     private Optional<NavigableMap<String, Writes>> copy = Optional.empty();
 
+    /** The bytes of failed syncs that are still cached, by file. The disk has zeros there. */
+    private final Map<String, Range<Integer>> onlyCached = new TreeMap<>();
+
+    /** The files that the current run of the process has found, until it has synced them. */
+    private Map<String, Writes> found = Map.of();
+
     private final List<Kind> kinds = new ArrayList<>();
     private long failures;
     private long refusals;
@@ -161,6 +172,7 @@ public final class SimDisk implements Storage {
     public void delete(String file) {
         written.remove(file);
         retired.remove(file);
+        onlyCached.remove(file);
     }
 
     @Override
@@ -253,6 +265,7 @@ public final class SimDisk implements Storage {
         if (content.number >= syncedNext) { // Otherwise a later sync, which covers this one, was faster.
             syncedNext = content.number + 1;
             synced = content.files;
+            found = Map.of();
         }
         confirmed.run();
     }
@@ -366,6 +379,7 @@ public final class SimDisk implements Storage {
     /** The process dies, and exactly the synced data is left. */
     public void crash() {
         endRun();
+        dropCache();
         written = new TreeMap<>(synced);
         foundAllSynced = true;
     }
@@ -375,6 +389,70 @@ public final class SimDisk implements Storage {
         endRun();
         foundAllSynced =
                 Maps.transformValues(written, Writes::bytes).equals(Maps.transformValues(synced, Writes::bytes));
+    }
+
+    /** The sync of about half of the files fails. The process repairs them as a real one does, and dies. */
+    public void failSync() {
+        for (String file : files()) {
+            ByteString whole = read(file);
+            int syncedBytes = sharedBytes(synced.get(file), whole);
+            if (syncedBytes < whole.size() && random.below(2) == 0) {
+                onlyCached.merge(file, Range.closedOpen(syncedBytes, whole.size()), Range::span);
+                int keptBytes = Math.max(syncedBytes, sharedBytes(found.get(file), whole));
+                try {
+                    FailedSync.repair(new CachedFile(file), keptBytes, !found.containsKey(file));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+        keepAll();
+    }
+
+    /** The length of an earlier state of a file; 0 if the file has been replaced since. */
+    private static int sharedBytes(@Nullable Writes earlier, ByteString whole) {
+        return earlier != null && whole.startsWith(earlier.bytes()) ? earlier.size() : 0;
+    }
+
+    private final class CachedFile implements FailedSync.CachedFile {
+        private final String name;
+
+        CachedFile(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public void truncate(long bytes) {
+            int kept = (int) bytes;
+            written.put(name, Writes.of(read(name).substring(0, kept)));
+            onlyCached.computeIfPresent(
+                    name,
+                    (_, lost) -> lost.lowerEndpoint() < kept ? Range.closedOpen(lost.lowerEndpoint(), kept) : null);
+        }
+
+        @Override
+        public void rewrite() {
+            onlyCached.remove(name);
+        }
+    }
+
+    /** The machine loses its cache, and with it the bytes of failed syncs. */
+    private void dropCache() {
+        onlyCached.forEach((file, lost) -> {
+            written.computeIfPresent(file, (_, cached) -> zeroed(cached, lost));
+            synced.computeIfPresent(file, (_, safe) -> zeroed(safe, lost));
+        });
+        onlyCached.clear();
+    }
+
+    private static Writes zeroed(Writes file, Range<Integer> lost) {
+        byte[] bytes = file.bytes().toByteArray();
+        Arrays.fill(
+                bytes,
+                Math.min(lost.lowerEndpoint(), bytes.length),
+                Math.min(lost.upperEndpoint(), bytes.length),
+                (byte) 0);
+        return Writes.of(UnsafeByteOperations.unsafeWrap(bytes));
     }
 
     /** Whether all data that the last crash left had been synced. */
@@ -387,6 +465,7 @@ public final class SimDisk implements Storage {
      */
     public void tear() {
         endRun();
+        dropCache();
         TreeMap<String, Writes> left = new TreeMap<>();
         for (String file : allFiles()) {
             ByteString safe = synced.getOrDefault(file, Writes.NONE).bytes();
@@ -479,6 +558,7 @@ public final class SimDisk implements Storage {
     /** The process dies, and everything is gone. */
     public void loseAll() {
         endRun();
+        dropCache();
         settle(new TreeMap<>());
     }
 
@@ -530,6 +610,8 @@ public final class SimDisk implements Storage {
             case LOST_FSYNC -> loseSynced();
             case LOST_DIRECTORY -> loseAll();
             case OLD_COPY -> restoreCopy();
+            case FAILED_SYNC -> failSync();
         }
+        found = new TreeMap<>(written);
     }
 }

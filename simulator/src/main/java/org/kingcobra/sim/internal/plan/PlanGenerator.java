@@ -341,7 +341,8 @@ public final class PlanGenerator {
 
     /** The machine lost its power, or the replica's process alone has died. */
     private DiskOutcome keepingAll() {
-        return random.below(2) == 0 ? DiskOutcome.SYNCED_PREFIX : DiskOutcome.KILLED;
+        return random.pick(List.of(
+                DiskOutcome.SYNCED_PREFIX, DiskOutcome.SYNCED_PREFIX, DiskOutcome.KILLED, DiskOutcome.FAILED_SYNC));
     }
 
     /** Adds one partition, or a series of them that each last about one leader change (Twins, OPODIS 2021). */

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
+import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.random.RandomStream;
 
 class SimDiskTest {
@@ -192,6 +193,24 @@ class SimDiskTest {
             pass();
             disk.crash();
             assertEquals(SAFE.concat(UNSAFE), disk.read(FILE));
+        }
+    }
+
+    @Test
+    void aRebootKeepsAllThatWasSyncedAfterAFailedSync() {
+        for (int seed = 0; seed < 20; seed++) {
+            SimDisk disk = disk(seed);
+            disk.append(FILE, SAFE);
+            disk.apply(DiskOutcome.KILLED);
+            disk.append(FILE, UNSAFE);
+            disk.apply(DiskOutcome.FAILED_SYNC);
+            disk.append(FILE, SAFE);
+            disk.settle();
+            ByteString synced = disk.read(FILE);
+
+            disk.crash();
+
+            assertEquals(synced, disk.read(FILE));
         }
     }
 

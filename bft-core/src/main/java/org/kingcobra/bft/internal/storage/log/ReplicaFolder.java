@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -301,7 +302,7 @@ final class ReplicaFolder implements Closeable {
      * One file of a {@link FileStorage}. A file that grows between syncs is preallocated with zeros, because a sync is
      * faster if the size stays the same. One thread writes, and any thread may read the name and the allocated size.
      */
-    static final class GrowingFile {
+    static final class GrowingFile implements FailedSync.CachedFile {
         private static final int READ_BYTES = 64 << 10;
         private static final int AHEAD_BYTES_MIN = 64 << 10;
         private static final int AHEAD_BYTES_MAX = 1 << 20;
@@ -312,6 +313,7 @@ final class ReplicaFolder implements Closeable {
         private volatile long allocated;
         private long written;
         private long synced;
+        private boolean hasSynced;
         private boolean wasSynced;
         private Optional<FileChannel> channel = Optional.empty();
 
@@ -349,23 +351,20 @@ final class ReplicaFolder implements Closeable {
             sync(open -> open.force(false));
         }
 
-        /**
-         * After a failed sync, Linux keeps the new bytes cached as if they were on the disk (Rebello et al., USENIX ATC 2020).
-         * They are cut off, because a restart would otherwise build on them.
-         */
         void sync(Device device) throws IOException {
             try {
                 device.force(open());
             } catch (IOException failed) {
                 try {
-                    truncate(synced);
                     written = synced;
+                    FailedSync.repair(this, synced, hasSynced);
                 } catch (IOException e) {
                     failed.addSuppressed(e);
                 }
                 throw failed;
             }
             synced = written;
+            hasSynced = true;
             if (!wasSynced) {
                 close(false); // Most files are written only once.
             }
@@ -430,9 +429,18 @@ final class ReplicaFolder implements Closeable {
             allocated = spare.allocated;
         }
 
-        void truncate(long bytes) throws IOException {
+        @Override
+        public void truncate(long bytes) throws IOException {
             open().truncate(bytes);
             allocated = bytes;
+        }
+
+        @Override
+        public void rewrite() throws IOException {
+            try (InputStream cached = new FileInputStream(path.toFile());
+                    OutputStream same = Files.newOutputStream(path, StandardOpenOption.WRITE)) {
+                cached.transferTo(same);
+            }
         }
 
         void delete() throws IOException {

@@ -30,4 +30,20 @@ class GrowingFileTest {
 
         assertEquals("synced", Files.readString(path));
     }
+
+    @Test
+    void theBytesOfAKilledProcessSurviveAFailedFirstSync(@TempDir Path folder) throws IOException {
+        String found = "left by a killed process".repeat(1_000);
+        Path path = Files.writeString(folder.resolve("log"), found);
+        GrowingFile file = new GrowingFile(path, found.length());
+
+        assertThrows(
+                IOException.class,
+                () -> file.sync(_ -> {
+                    throw new IOException("Input/output error");
+                }));
+        file.close(false);
+
+        assertEquals(found, Files.readString(path));
+    }
 }
