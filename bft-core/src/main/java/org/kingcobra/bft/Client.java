@@ -15,6 +15,7 @@ import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReportedReplica;
 
 /**
  * A connection through which an application sends commands and queries to a group of replicas. Obtain one from
@@ -389,6 +390,18 @@ public interface Client extends AutoCloseable {
      * @throws ClientException if no answer was obtained
      */
     FaultRecord faultRecord();
+
+    /**
+     * Reads which replicas clients have reported for false reads within the last day. Reports are testimony, not proof.
+     *
+     * @return the reported replicas, by ascending id
+     * @throws RefusedException if the group does not serve this client
+     * @throws ClientException if no answer was obtained
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    default List<ReportedReplica> reportedReplicas() {
+        return List.of();
+    }
 
     /**
      * Reads the evidence of a conviction. A long reply within it has lost its result, and keeps the signed root.

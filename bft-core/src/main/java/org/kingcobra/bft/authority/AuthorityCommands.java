@@ -269,6 +269,11 @@ public final class AuthorityCommands {
         return CoreCommandProto.newBuilder().setFaultRecord(true).build().toByteString();
     }
 
+    /** Asks for the replicas that clients have reported, as a command or as a read. Any client may. */
+    public static ByteString reportedReplicas() {
+        return CoreCommandProto.newBuilder().setReportedReplicas(true).build().toByteString();
+    }
+
     /** Asks for the evidence of a conviction, as a command or as a read. Any client may. */
     public static ByteString evidenceOf(long conviction) {
         return CoreCommandProto.newBuilder().setEvidenceOf(conviction).build().toByteString();

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.authority.AuthorityCommands;
@@ -36,9 +37,12 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.FaultRecord.Availability;
 import org.kingcobra.bft.status.ReplicaFault.Kind;
+import org.kingcobra.bft.status.ReportedReplica;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Rules 20 and 21 on one executor, with the voters 0 to 3 and the standbys 4 and 5. */
@@ -131,6 +135,35 @@ class ConvictionsTest {
     private void assertRefused(String reason, Reply reply) {
         expect(CoreStatus.ACCUSATION_REFUSED, reply);
         assertTrue(reply.explanation().contains(reason), reply::text);
+    }
+
+    private List<String> reported() {
+        Reply listing = group.order(ALICE, AuthorityCommands.reportedReplicas());
+        return Answer.of(listing, RecordCodec.of(ReportedReplica.Listing.class)).orThrow().replicas().stream()
+                .map(each -> each.replica() + " by " + each.clients())
+                .toList();
+    }
+
+    @Test
+    void reportsOfFalseReadsAreCountedByClientForADayAndHaveNoEffect() throws MalformedStateException {
+        FaultRecord before = group.executor.faultRecord();
+        for (int i = 0; i < 2 * ReportedReplica.CLIENTS_MAX; i++) {
+            group.order(ALICE, CoreCommands.reportFalseRead(KEYS.get(1).id())).orThrow();
+            group.order(
+                            ServiceHarness.identity("reporter " + i),
+                            CoreCommands.reportFalseRead(KEYS.get(2).id()))
+                    .orThrow();
+        }
+        assertRefused("has left", group.order(ALICE, CoreCommands.reportFalseRead(ALICE.id())));
+        group.idle(WINDOW + 1);
+        group.transferState();
+
+        assertEquals(List.of("1 by 1", "2 by 16"), reported());
+        assertEquals(before, group.executor.faultRecord());
+
+        long tomorrowMicros = group.executor.agreedTimeMicros() + TimeUnit.HOURS.toMicros(25);
+        KEYS.subList(0, 4).forEach(voter -> group.order(voter, CoreCommands.clockReading(tomorrowMicros)));
+        assertEquals(List.of(), reported());
     }
 
     @Test

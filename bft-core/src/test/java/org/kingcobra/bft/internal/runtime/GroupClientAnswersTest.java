@@ -292,9 +292,35 @@ class GroupClientAnswersTest {
         assertEquals(List.of("3 FALSE_READ"), faults());
     }
 
+    @Test
+    void aFalseReadIsReportedOnceAndItsReplicaIsAccusedIfItSignsTheSame() throws InvalidProtocolBufferException {
+        client = open(ClientOptions.DEFAULT);
+        for (int i = 0; i < 3; i++) {
+            var _ = client.submitRead(1, ByteString.copyFromUtf8("balance"));
+            read(3, 5, "false");
+            read(0, 5, "true");
+            read(1, 5, "true");
+        }
+        pass(10);
+
+        assertEquals(2, coreCommands().size());
+        assertEquals("balance", coreCommands().get(0).getRead().getQuery().toStringUtf8());
+        assertEquals(Replies.REPLICAS.get(3).id().key(), coreCommands().get(1).getReportFalseRead());
+
+        number = lastEnvelope().firstOperation();
+        for (int replica = 0; replica < 4; replica++) {
+            Reply result = Reply.done(replica == 3 ? "false" : "true");
+            client.receive(replica, Replies.signed(replica, 6, Replies.reply(ALICE.id(), number, result, Reply.DONE)));
+        }
+        pass(10);
+
+        assertEquals(List.of("3 CONTRADICTS_ITS_BATCH", "3 FALSE_READ"), faults());
+        assertTrue(coreCommands().get(2).hasAccuse());
+    }
+
     private void read(int replica, long executed, String result) {
         ReadResponse response = ReadResponse.of(new ReadMark(0, 5, executed), ReadResults.encode(Reply.done(result)));
-        client.notice(replica, new ReplicaNotice.ReadReply(group.reads.get(0).number(), response));
+        client.notice(replica, new ReplicaNotice.ReadReply(group.reads.getLast().number(), response));
     }
 
     @Test

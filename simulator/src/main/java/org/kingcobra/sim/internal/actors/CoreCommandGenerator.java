@@ -86,11 +86,20 @@ public final class CoreCommandGenerator {
             case TAKE_OVER ->
                 command.setTakeOver(group.sequence() - (onceIn(2) ? 0 : STANDBY_LAG_BATCHES - random.below(3)));
             case CHANGE_SETTING -> command.setChangeSetting(settingChange(group));
+            case REPORT_FALSE_READ -> command.setReportFalseRead(reportedKey(sender, group));
+            case REPORTED_REPLICAS -> command.setReportedReplicas(true);
             case FAULT_RECORD -> command.setFaultRecord(true);
             case EVIDENCE_OF -> command.setEvidenceOf(random.below(4));
             default -> command.clearCommand();
         }
         return command.build();
+    }
+
+    private ByteString reportedKey(Identity sender, BatchExecutor group) {
+        return (onceIn(4)
+                        ? sender.id()
+                        : random.pick(group.faultRecord().replicas()).key())
+                .key();
     }
 
     public AuthorityCommandProto verb(AuthorityCommandProto.CommandCase verb, BatchExecutor group) {

@@ -306,6 +306,12 @@ public final class CoreModel implements Model.Clients {
                                 .build());
                 settings.announce(step.sender(), command.getAnnounce());
             }
+            case REPORT_FALSE_READ ->
+                require(
+                        command.getReportFalseRead().size() == ClientId.BYTES
+                                && members.isMember(new ClientId(command.getReportFalseRead())),
+                        CoreRefusal
+                                .ACCUSED_HAS_LEFT); // No later prediction depends on a report, so it may harm nobody.
             case CONFIRM_CONVICTED -> convictions.confirm(step, command.getConfirmConvicted());
             case COMMAND_NOT_SET -> throw new CoreRefusal.BrokenRule(CoreRefusal.NO_CORE_COMMAND);
             default -> {

@@ -69,6 +69,7 @@ public final class ModelPermits {
             CommandCase.MEMBERSHIP_STATUS,
             CommandCase.LINKS_AFTER,
             CommandCase.FAULT_RECORD,
+            CommandCase.REPORTED_REPLICAS,
             CommandCase.EVIDENCE_OF,
             CommandCase.PROPOSALS_AFTER,
             CommandCase.PARTY_USAGE,

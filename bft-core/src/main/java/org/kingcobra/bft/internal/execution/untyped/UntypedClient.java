@@ -4,11 +4,13 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
@@ -24,6 +26,7 @@ import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.ReportedReplica;
 
 /**
  * A client that sends serialized requests to any service by its tag. Every client of the library implements this interface,
@@ -174,6 +177,17 @@ public interface UntypedClient extends Client {
         return Answer.of(
                         read(AuthorityCommands.TAG, AuthorityCommands.faultRecord()), RecordCodec.of(FaultRecord.class))
                 .orThrow();
+    }
+
+    /** A group that still awaits its switch from release 1 keeps no reports. */
+    @Override
+    default List<ReportedReplica> reportedReplicas() {
+        Reply reply = read(AuthorityCommands.TAG, AuthorityCommands.reportedReplicas());
+        return reply.is(CoreStatus.UNKNOWN_SERVICE)
+                ? List.of()
+                : Answer.of(reply, RecordCodec.of(ReportedReplica.Listing.class))
+                        .orThrow()
+                        .replicas();
     }
 
     @Override

@@ -162,6 +162,7 @@ public final class ClientCore<C> {
     private final TreeMap<Long, ReceiptCollector<C>> receipts = new TreeMap<>();
 
     private final Accusations accusations;
+    private final FalseReads falseReads = new FalseReads(this::addUnawaited);
 
     /** The key of the last valid signature on each replica's link. */
     private final Map<Integer, ClientId> linkKeys = new TreeMap<>();
@@ -198,10 +199,13 @@ public final class ClientCore<C> {
         this.queue = new OperationQueue<>(settings, firstNumber);
         this.configuration = io.configuration();
         this.choice = new ReplicaChoice(self, configuration, settings.retryMicros(), io.group()::isLinked);
-        this.reads = new UnorderedReads<>(configuration, settings, choice, queue, effects::add);
+        this.reads = new UnorderedReads<>(configuration, settings, choice, queue, falseReads, effects::add);
         this.limit = new ConcurrencyLimit(settings.timeoutMicros());
         this.backoff = new Backoff<>(configuration.size(), settings, effects::add);
-        this.accusations = new Accusations(io::configuration, settings, this::addAccusation);
+        this.accusations = new Accusations(
+                io::configuration,
+                settings,
+                command -> addUnawaited(new RequestedOperation(CoreCommands.TAG, command)));
     }
 
     public ClientInstance instance() {
@@ -390,7 +394,9 @@ public final class ClientCore<C> {
     private Optional<OutgoingEnvelope<C>> send(long first, List<Asked<C>> asked, long sentMicros, long nowMicros) {
         List<RequestedOperation> operations = Lists.transform(asked, Asked::operation);
         long floor = sent.floor(first);
-        boolean isOpenAudit = nowMicros >= nextAuditMicros || asked.get(0).wantsReceipt();
+        boolean isOpenAudit = falseReads.takeChallenge(operations)
+                || nowMicros >= nextAuditMicros
+                || asked.get(0).wantsReceipt();
         // The rest of an envelope keeps that envelope's time, so it would seem late at the leader.
         Optional<Routing> routing =
                 route(asked, isOpenAudit || settings.verifiesAll() || sentMicros < nowMicros, nowMicros);
@@ -647,9 +653,9 @@ public final class ClientCore<C> {
         flush(nowMicros);
     }
 
-    private void addAccusation(ByteString command) {
+    private void addUnawaited(RequestedOperation operation) {
         if (!hasEnded) {
-            add(new RequestedOperation(CoreCommands.TAG, command), io.nobody(), NO_DEADLINE);
+            add(operation, io.nobody(), NO_DEADLINE);
         }
     }
 

@@ -101,6 +101,7 @@ final class UnorderedReads<C> {
     private final boolean needsSignatures;
     private final ReplicaChoice choice;
     private final OperationQueue<C> ordered;
+    private final FalseReads falseReads;
     private final Consumer<ClientEffect<C>> effects;
     private final TreeMap<Long, Open> open = new TreeMap<>();
     private final ConcurrencyLimit limit;
@@ -122,6 +123,7 @@ final class UnorderedReads<C> {
             ClientCore.Settings settings,
             ReplicaChoice choice,
             OperationQueue<C> ordered,
+            FalseReads falseReads,
             Consumer<ClientEffect<C>> effects) {
         this.configuration = configuration;
         this.leastTryMicros = settings.readMicros();
@@ -129,6 +131,7 @@ final class UnorderedReads<C> {
         this.needsSignatures = settings.verifiesAll();
         this.choice = choice;
         this.ordered = ordered;
+        this.falseReads = falseReads;
         this.effects = effects;
         this.limit = new ConcurrencyLimit(settings.timeoutMicros());
         this.waiting = new OperationQueue<>(settings, 0);
@@ -321,6 +324,7 @@ final class UnorderedReads<C> {
                         ReplicaFault.Kind.FALSE_READ,
                         configuration.replicaKey(replica).orElseThrow(),
                         ByteString.EMPTY)));
+                falseReads.onOutvoted(configuration.key(replica).orElseThrow(), read.asked.operation(), nowMicros);
             }
         }
         read.answers

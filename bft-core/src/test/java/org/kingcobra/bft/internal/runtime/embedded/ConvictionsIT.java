@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,13 +14,16 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
@@ -27,6 +31,7 @@ import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.ReplicaMetrics.Count;
 import org.kingcobra.bft.status.ReplicaMetrics.Level;
+import org.kingcobra.bft.status.ReportedReplica;
 import org.kingcobra.bft.verify.OfflineVerifier;
 
 /** Embedded groups whose service gives other answers at some replicas. No program acts on that. */
@@ -100,6 +105,45 @@ class ConvictionsIT {
             assertEquals(List.of(0, 1, 4, 5), authority.awaitVoting(5).voters());
             assertEquals(Optional.empty(), alice.faultRecord().advice());
         }
+    }
+
+    @Test
+    void aReplicaThatFalsifiesOnlyItsReadsIsReportedAndConvicted() {
+        try (ReplicaGroup group = Replicas.embedded(4, OPTIONS, Mount.of(FalseReader::new));
+                Client alice = group.client(Identities.generate())) {
+            await("the conviction", () -> {
+                assertEquals("right", alice.read("anything").text());
+                return alice.faultRecord().convictedVoters().equals(List.of(3));
+            });
+
+            assertEquals(
+                    List.of(3),
+                    alice.reportedReplicas().stream()
+                            .map(ReportedReplica::replica)
+                            .toList());
+        }
+    }
+
+    /** Replica 3 answers every query wrongly. */
+    private static final class FalseReader implements StateMachine {
+        @Override
+        public Reply apply(Ordered command) {
+            return Reply.DONE;
+        }
+
+        @Override
+        @DeterminismExemption("The test needs a replica that differs.")
+        public Reply read(ByteString query) {
+            return Reply.done(Thread.currentThread().getName().contains("3") ? "wrong" : "right");
+        }
+
+        @Override
+        public ByteString snapshot() {
+            return ByteString.EMPTY;
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {}
     }
 
     /** A replica takes the others' state at the next checkpoint, which needs batches. */
