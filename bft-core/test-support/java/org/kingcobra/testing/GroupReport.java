@@ -46,7 +46,8 @@ public final class GroupReport extends NOP_FallbackServiceProvider implements Af
         }
     }
 
-    static String text() {
+    /** The log of the running test, and the status of its groups. */
+    public static String text() {
         StringBuilder text = new StringBuilder(String.join("", List.copyOf(LOG)));
         RUNNING.values().forEach(status -> text.append(status.get()));
         return text.toString();

@@ -5,6 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.ImmutableMap;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -132,6 +134,15 @@ public final class ReplicaOptions {
     }
 
     /**
+     * Returns the voters that the replica does not wait for at its start.
+     *
+     * @return the date of each declaration, by replica id
+     */
+    public Map<Integer, LocalDate> lostVoters() {
+        return values.lostVoters;
+    }
+
+    /**
      * Sets the folder for the replica's write-ahead log and state. The default is {@code replica-N} in
      * {@link GroupConfig#keyFolder}, where N is the replica id.
      *
@@ -254,6 +265,19 @@ public final class ReplicaOptions {
         return changed(draft -> draft.limits = newLimits);
     }
 
+    /**
+     * Lets the replica start without absent voters. A replica whose folder is empty or more than 15 minutes old otherwise
+     * waits for all voters, unless the group already runs. Any commands that only an absent voter holds are lost, so make
+     * sure that the other folders are neither copies nor the wrong volumes. See docs/how-to/recover.md.
+     *
+     * @param declarations today's date, by the id of each absent voter. A declaration counts only within a day of its
+     *     date, so a forgotten one does not cover a later accident
+     * @return a copy with the new value
+     */
+    public ReplicaOptions withLostVoters(Map<Integer, LocalDate> declarations) {
+        return changed(draft -> draft.lostVoters = ImmutableMap.copyOf(declarations));
+    }
+
     private ReplicaOptions changed(Consumer<Values> change) {
         return new ReplicaOptions(values.copyWith(change));
     }
@@ -270,6 +294,7 @@ public final class ReplicaOptions {
         private Optional<Duration> historyMaxAge = Optional.empty();
         private OptionalLong historyMaxBytes = OptionalLong.empty();
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
+        private ImmutableMap<Integer, LocalDate> lostVoters = ImmutableMap.of();
     }
 
     /**

@@ -68,7 +68,8 @@ final class NetworkConfiguration {
                 Optional.ofNullable(replica.key()).orElse(config.keys().nameOfReplica(replicaId(properties, config)));
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withIdentity(key(config, key, "kingcobra.replica.id, kingcobra.replica.key"))
-                .withSettings(ReplicaSettings.engine(properties.engine()));
+                .withSettings(ReplicaSettings.engine(properties.engine()))
+                .withLostVoters(replica.lostVoters());
         options = Optional.ofNullable(replica.data())
                 .map(Path::of)
                 .map(options::withData)

@@ -544,7 +544,7 @@ class StarterIT {
     void aReplicaStartsWithoutItsPeers() throws IOException {
         LoopbackGroup.createOpen(folder, FreeAddresses.of(4)).saveIdentity("shop", Identities.generate());
         ConfigurableApplicationContext replica = start(
-                "server.port=0 kingcobra.mode=replica kingcobra.config=FOLDER/group.yaml kingcobra.client.key=shop kingcobra.replica.id=2 kingcobra.engine.confirm-date=2027-01-31",
+                "server.port=0 kingcobra.mode=replica kingcobra.config=FOLDER/group.yaml kingcobra.client.key=shop kingcobra.replica.id=2 kingcobra.replica.lost-voters.3=2027-01-02 kingcobra.engine.confirm-date=2027-01-31",
                 OneService.class);
 
         awaitActuator(replica, "health/kingcobraReplica", "503 ", "'OUT_OF_SERVICE'", "'id':2");

@@ -62,7 +62,7 @@ public interface ReplicaMetrics {
     enum Health {
         /** It was closed, or has failed. */
         STOPPED,
-        /** It loads its files, or waits for its peers with an empty folder. */
+        /** It loads its files, or waits for absent voters because its folder is empty or stale. */
         STARTING,
         /**
          * A sync of its log or history has lasted three seconds. Or its syncs take over 100 ms, and much longer than those of a

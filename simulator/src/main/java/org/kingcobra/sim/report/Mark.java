@@ -62,6 +62,8 @@ public enum Mark {
     LATER_BOOT_RECOGNIZED,
     /** After a confirmed first start, a replica discovered that it may already have voted from another data folder. */
     FIRST_BOOT_WITHDRAWN,
+    /** A replica with an empty or stale folder waited for an absent voter beyond the grace period. */
+    ABSENT_VOTER_AWAITED,
     /** A starting replica rejected an invalid proof or a malformed message about the group's bootstrap. */
     FALSE_START_REFUSED,
     /**

@@ -207,7 +207,22 @@ final class OperationBugs {
                         new Edit(
                                 INTERNAL + "node.replica.FirstBootPoll",
                                 "if (confirming > voters.f()) {",
-                                "if (confirming >= 0) {")));
+                                "if (confirming >= 0) {")),
+                bug(
+                        "failed-sync-stays-cached",
+                        "a replica stops after a failed sync, and leaves its bytes in the system's cache",
+                        new Edit(INTERNAL + "storage.log.FailedSync", "file.truncate(keptBytes);", "")),
+                bug(
+                        "stale-folder-trusted",
+                        "a replica orders from an old copy of its folder while a voter is absent",
+                        new Edit(INTERNAL + "node.replica.Startup", "!RollCall.isStale(io.folderAgeMicros())", "true")),
+                bug(
+                        "empty-folders-start-over",
+                        "replicas with empty folders bootstrap a history while a voter is absent",
+                        new Edit(
+                                INTERNAL + "node.replica.Startup",
+                                "rollCall.complete(group, Optional.empty())",
+                                "true")));
     }
 
     static List<PlantedBug> limits() {

@@ -122,6 +122,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private long completedTerms;
     private volatile boolean isStopped;
     private volatile boolean isOutnumbered;
+    private volatile boolean isAwaitingVoters;
     private final ChainHead[] heads =
             Collections.nCopies(HEADS_KEPT, ChainHead.NONE).toArray(ChainHead[]::new);
     private volatile ChainHead lastHead = ChainHead.NONE;
@@ -463,6 +464,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         isOutnumbered = outnumbered;
     }
 
+    /** Whether the replica's start waits for an absent voter. */
+    public void setAwaitingVoters(boolean isAwaiting) {
+        isAwaitingVoters = isAwaiting;
+    }
+
     /**
      * Whether the group is split, or a voter has other results and no quorum is known to share this replica's. It does not wait
      * for the next sample, because a restarted replica would seem ready until then. The caller must hold the node's lock.
@@ -728,6 +734,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         found = breakers.vote().isPresent() ? Health.AWAITING_BREAKER : found;
         found = compareHeads(heard, size) || compareStates(heard, size) ? Health.SPLIT : found;
         found = own == Health.DIVERGED ? own : found;
+        found = isAwaitingVoters ? Health.STARTING : found;
         health = isOutnumbered ? Health.OTHER_HISTORY : found;
         logHealth();
     }

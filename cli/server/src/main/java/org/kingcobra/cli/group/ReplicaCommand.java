@@ -9,7 +9,9 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
@@ -148,6 +150,13 @@ public final class ReplicaCommand extends Subcommand {
                     + EngineSettings.CLOCK_JUMP_DAYS_MAX + " days, because a jump of the group's time cannot be undone")
     private LocalDate confirmedDate = LocalDate.EPOCH;
 
+    @Option(
+            names = "--lost-voter",
+            paramLabel = "ID=YYYY-MM-DD",
+            description = "start without this absent voter, although the folder is empty or stale; give today's date."
+                    + " Commands that only that voter holds are lost")
+    private Map<Integer, LocalDate> lostVoters = new TreeMap<>();
+
     @Override
     public Integer call() throws UsageException, InterruptedException {
         GroupConfig config = group.load();
@@ -221,7 +230,8 @@ public final class ReplicaCommand extends Subcommand {
                 .withConfirmedTime(confirmedDate.atStartOfDay(ZoneOffset.UTC).toInstant());
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withIdentity(config.identity(key.orElse(config.keys().nameOfReplica(id))))
-                .withSettings(settings);
+                .withSettings(settings)
+                .withLostVoters(lostVoters);
         options = listen.map(Address::parse).map(options::withListen).orElse(options);
         options = data.map(options::withData).orElse(options);
         options = history.map(options::withHistory).orElse(options);

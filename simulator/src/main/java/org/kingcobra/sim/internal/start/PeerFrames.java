@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.GroupSize;
 /** The statements that one process has got from its peers. {@link StartCheck} takes from them what the process may know. */
 final class PeerFrames {
     /** @param isProven whether the announcement holds a true proof of that history */
-    private record Claim(Optional<Digest> historyId, boolean isProven) {}
+    private record Claim(Optional<Digest> historyId, boolean isProven, boolean isOrdering) {}
 
     private final BootMachines site;
     private final BootstrapOracle oracle;
@@ -64,7 +64,7 @@ final class PeerFrames {
                 && BootstrapProof.decode(frame.getBootstrap())
                         .filter(proof -> oracle.proves(proof, historyId.get()))
                         .isPresent();
-        claims.put(peer, new Claim(historyId, isProven));
+        claims.put(peer, new Claim(historyId, isProven, frame.getIsOrdering()));
     }
 
     void unlinked(int peer) {
@@ -145,6 +145,13 @@ final class PeerFrames {
     }
 
     boolean isProven(Digest historyId) {
-        return claims.containsValue(new Claim(Optional.of(historyId), true));
+        return claims.values().stream()
+                .anyMatch(claim -> claim.isProven && claim.historyId.equals(Optional.of(historyId)));
+    }
+
+    /** Whether this peer is linked, and says that it orders in this history. */
+    boolean ordersIn(int peer, Digest historyId) {
+        Claim claim = claims.get(peer);
+        return claim != null && claim.isOrdering && claim.historyId.equals(Optional.of(historyId));
     }
 }

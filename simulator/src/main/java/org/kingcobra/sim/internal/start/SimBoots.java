@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -44,6 +45,10 @@ public final class SimBoots {
     private final ByzantineStartup faulty;
     private final List<BootFolder> folders;
     private final TreeMap<Integer, BootProcess> processes = new TreeMap<>();
+
+    /** Whether the operator declares absent voters lost in advance. Otherwise they do so when a start has hung. */
+    private final boolean isOperatorHasty;
+
     private boolean isTicking;
 
     public SimBoots(BootMachines site, RandomStream random) {
@@ -53,6 +58,7 @@ public final class SimBoots {
         this.oracle = new BootstrapOracle(site);
         this.faulty = new ByzantineStartup(site, oracle, random);
         this.folders = new ArrayList<>(Collections.nCopies(site.machines(), BootFolder.EMPTY));
+        this.isOperatorHasty = random.below(2) == 0;
     }
 
     /** How long a simulated start waits for a silent peer. */
@@ -193,10 +199,16 @@ public final class SimBoots {
         private final StartCheck check;
         private final TreeMap<Integer, Link> links = new TreeMap<>();
         private final TreeSet<Integer> unreachable = new TreeSet<>();
+        private final long folderAgeMicros;
+        private final long declarationMicros;
         private boolean isOrdering;
 
+        /** A copy is from last night, and now and then a machine has been down for as long. */
         BootProcess(Startup.Settings self, BootRecord record, StartCheck check) {
             this.id = self.replicaId();
+            boolean isOld = folder(id).loggedHistoryId().isEmpty() || folder(id).isCopy() || random.below(4) == 0;
+            this.folderAgeMicros = isOld ? TimeUnit.DAYS.toMicros(1) : TimeUnit.MINUTES.toMicros(1);
+            this.declarationMicros = site.nowMicros(id) + (isOperatorHasty ? 0 : self.graceMicros() + timeoutMicros);
             this.check = check;
             this.startup = new Startup(self, record, this);
         }
@@ -306,6 +318,16 @@ public final class SimBoots {
         @Override
         public boolean isUnreachable(int peer) {
             return unreachable.contains(peer);
+        }
+
+        @Override
+        public boolean isDeclaredLost(int peer) {
+            return site.nowMicros(id) >= declarationMicros;
+        }
+
+        @Override
+        public long folderAgeMicros() {
+            return folderAgeMicros;
         }
 
         @Override

@@ -1,6 +1,7 @@
 package org.kingcobra.sim.internal.start;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -55,6 +57,10 @@ final class StartCheck {
     private BootRecord record;
     private boolean hasGroupRun;
     private boolean haveAllAnswered;
+
+    /** Whether no absent voter could have later batches at some moment of this process. */
+    private boolean hasHeardEnough;
+
     private boolean hasFailedToWrite;
     private boolean hasStarted;
     private boolean isOrdering;
@@ -108,6 +114,26 @@ final class StartCheck {
         this.shell = Optional.of(shell);
         hasGroupRun = historyId().isEmpty() && shell.hasGroupRun();
         hasFailedToWrite = false;
+        hasHeardEnough = hasHeardEnough || (!isOrdering && hearsEnough());
+    }
+
+    /** Whether each voter is linked or declared lost, or more than n-Q of them order. */
+    private boolean hearsEnough() {
+        List<Integer> others = site.configuration().voters().stream()
+                .filter(peer -> peer != id)
+                .toList();
+        long ordering = others.stream()
+                .filter(peer ->
+                        historyId().filter(own -> peers.ordersIn(peer, own)).isPresent())
+                .count();
+        return ordering > size().n() - size().quorum()
+                || others.stream()
+                        .allMatch(peer ->
+                                peers.hasAnnounced(peer) || shell.orElseThrow().isDeclaredLost(peer));
+    }
+
+    private boolean isFolderFresh() {
+        return shell.orElseThrow().folderAgeMicros() < TimeUnit.HOURS.toMicros(1);
     }
 
     private boolean haveAllAnswered() {
@@ -175,12 +201,16 @@ final class StartCheck {
                         own.getHistory().equals(record.getHistory())
                                 && own.getBootstrap().equals(record.getBootstrap()),
                         "it announces another history or proof than its record holds");
+                expect(own.getIsOrdering() == isOrdering, "it misreports whether it orders");
                 owedAnnouncement.remove(peer);
             }
             default -> {
                 expect(
                         record.getVerdict() == Verdict.FIRST && historyId().isEmpty(),
                         "it takes part in a bootstrap, but is no confirmed first boot without a history");
+                expect(
+                        hasHeardEnough || hearsEnough(),
+                        "it bootstraps a history, although an absent voter may have one");
                 if (MessageCodec.decode(frame.payload()).orElseThrow() instanceof Message.VoteMessage sent
                         && sent.vote().replica() == id
                         && sent.vote().kind() != SignedKind.PROPOSE
@@ -338,7 +368,13 @@ final class StartCheck {
         expect(hasStarted && mayHaveWaited(), "it orders before its peers could show that its folder is outdated");
         expect(!isOutdated(), "it orders although a peer has shown a vote that its files lack");
         expect(!mustStop(), "it orders although too many voters are in another history");
+        if (!isFolderFresh()) {
+            expect(
+                    hasHeardEnough || hearsEnough(),
+                    "it orders from an empty or stale folder, although an absent voter may have later batches");
+        }
         isOrdering = true;
+        owedAnnouncement.addAll(linked);
     }
 
     private boolean isOutdated() {
@@ -392,7 +428,12 @@ final class StartCheck {
 
     private void endTickIn(Digest historyId, Startup startup, boolean hasWaited) {
         expect(hasStarted, "it has a history, and does not start");
-        expect(isOrdering || !hasWaited, "it does not begin to order, although it has waited for its peers");
+        expect(
+                isOrdering || !hasWaited || !(isFolderFresh() || hearsEnough()),
+                "it does not begin to order, although it has waited for its peers");
+        if (!startup.awaitedVoters().isEmpty()) {
+            site.reach(Mark.ABSENT_VOTER_AWAITED);
+        }
         expect(!mustStop(), "it goes on, although a proven history has more than n-Q of the voters");
         expect(!isOutdated(), "it keeps its files, although a peer has shown a vote that they lack");
         expect(

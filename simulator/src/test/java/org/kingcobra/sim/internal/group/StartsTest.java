@@ -27,7 +27,7 @@ class StartsTest {
     @Tag("scaled")
     void randomAccidentsBreakNoRuleOfTheStart() {
         Set<Mark> reached = EnumSet.noneOf(Mark.class);
-        for (long seed = 0; seed < ShareOfTries.of(GROUPS_LEAST) || (seed < GROUPS_MAX && reached.size() < 3); seed++) {
+        for (long seed = 0; seed < ShareOfTries.of(GROUPS_LEAST) || (seed < GROUPS_MAX && reached.size() < 4); seed++) {
             assertEquals(
                     Optional.empty(),
                     FolderAccidents.run(RandomStream.named(seed, "a"), OrderSettings.DEFAULT, reached::add),
@@ -35,7 +35,11 @@ class StartsTest {
         }
 
         assertEquals(
-                EnumSet.of(Mark.FIRST_BOOT_WITHDRAWN, Mark.FALSE_START_REFUSED, Mark.STOPPED_ON_HISTORY_MISMATCH),
+                EnumSet.of(
+                        Mark.FIRST_BOOT_WITHDRAWN,
+                        Mark.ABSENT_VOTER_AWAITED,
+                        Mark.FALSE_START_REFUSED,
+                        Mark.STOPPED_ON_HISTORY_MISMATCH),
                 reached);
     }
 

@@ -11,6 +11,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +56,7 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.node.replica.BootRecords;
+import org.kingcobra.bft.internal.node.replica.RollCall;
 import org.kingcobra.bft.internal.node.replica.Startup;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.GroupClient;
@@ -72,6 +77,7 @@ import org.kingcobra.bft.internal.runtime.net.Transport;
 import org.kingcobra.bft.internal.runtime.signer.AgentIdentity;
 import org.kingcobra.bft.internal.storage.log.FileDescriptors;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.util.EpochMicros;
 import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
@@ -145,6 +151,10 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
      */
     private volatile boolean takesPart;
 
+    /** The replay of a long log must not make a folder stale, so its age counts up to this time. */
+    private final Instant began = Instant.now();
+
+    private List<Integer> awaitedVoters = List.of();
     private boolean hasReportedTime;
     private long lastExecuted;
     private long idleTicks;
@@ -387,10 +397,28 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             event.run();
             foreignPeers = startup.foreignPeers();
             replica.monitor().setOutnumbered(startup.isOutnumbered());
+            reportAwaited(startup.awaitedVoters());
         } catch (RuntimeException | Error e) {
             LOG.error("replica {} cannot start", id(), e);
             stopSoon(Optional.of("it could not start: " + e));
         }
+    }
+
+    private void reportAwaited(List<Integer> voters) {
+        if (awaitedVoters.isEmpty() && !voters.isEmpty()) {
+            LOG.warn(
+                    "replica {} waits for the voters {}, because its folder is empty or more than {} minutes old, and"
+                            + " they may hold later commands. Start them. If one is lost for good, and this folder is"
+                            + " neither a copy nor the wrong volume, start this replica with '--lost-voter {}={}' or"
+                            + " ReplicaOptions.withLostVoters",
+                    id(),
+                    voters,
+                    RollCall.FOLDER_AGE_MAX.toMinutes(),
+                    voters.getFirst(),
+                    LocalDate.now(ZoneOffset.UTC));
+        }
+        awaitedVoters = voters;
+        replica.monitor().setAwaitingVoters(!voters.isEmpty());
     }
 
     /** A stop holds the lock while it hands the lead over, so an event that waited would hold up the peers' frames. */
@@ -582,6 +610,19 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         @Override
         public boolean isUnreachable(int peer) {
             return !endpoint.transport.problem(peer).isEmpty();
+        }
+
+        /** A day's tolerance covers every time zone. */
+        @Override
+        public boolean isDeclaredLost(int peer) {
+            LocalDate date = options.lostVoters().get(peer);
+            return date != null
+                    && Math.abs(ChronoUnit.DAYS.between(date, LocalDate.ofInstant(began, ZoneOffset.UTC))) <= 1;
+        }
+
+        @Override
+        public long folderAgeMicros() {
+            return EpochMicros.of(began) - replica.stateTime().agreedMicros();
         }
 
         @Override

@@ -386,6 +386,11 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
             case PROBE -> report(connection, LinkCodec.number(payload));
             case BACKUP ->
                 serveBackup(connection, BoundedProtoParser.parse(BackupRequest.getDefaultInstance(), payload));
+            case READ -> {
+                if (owner.isCleared()) { // Old copies of a folder would agree on an old answer.
+                    clients.receive(connection, kind, payload);
+                }
+            }
             default -> clients.receive(connection, kind, payload);
         }
     }

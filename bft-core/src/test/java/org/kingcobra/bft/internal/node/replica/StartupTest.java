@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +13,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.message.Batch;
@@ -103,6 +107,8 @@ class StartupTest {
         boolean isFirstIncarnation;
         boolean hasGroupRun;
         boolean isDiskFull;
+        Set<Integer> lost = Set.of();
+        Duration folderAge = Duration.ofDays(1);
         long nowMicros;
 
         /** @param wasUsed whether the folder has traces of an earlier boot */
@@ -172,6 +178,20 @@ class StartupTest {
                             .setBootstrap(proof.encode()));
         }
 
+        Start ordersIn(int peer, BootstrapProof proof) {
+            return announces(
+                    peer,
+                    LinkHistory.newBuilder()
+                            .setHistory(proof.historyId().bytes())
+                            .setIsOrdering(true));
+        }
+
+        Start hearsTheDecisionOf(BootstrapProof proof) {
+            Message decided = new Message.Decided(proof.decision(), Batch.of(List.of(proof.tokens())));
+            startup.onBootstrap(1, MessageCodec.encode(decided), nowMicros);
+            return this;
+        }
+
         Start waits() {
             nowMicros += GRACE_MICROS + 1;
             startup.onTick(nowMicros);
@@ -196,6 +216,16 @@ class StartupTest {
         @Override
         public boolean isUnreachable(int peer) {
             return false;
+        }
+
+        @Override
+        public boolean isDeclaredLost(int peer) {
+            return lost.contains(peer);
+        }
+
+        @Override
+        public long folderAgeMicros() {
+            return TimeUnit.MICROSECONDS.convert(folderAge);
         }
 
         @Override
@@ -409,13 +439,49 @@ class StartupTest {
                 .confirms(1, "new")
                 .confirms(2, "new")
                 .waits();
+        IntStream.of(0, 1, 2).forEach(peer -> start.announces(peer, LinkHistory.newBuilder()));
+        start.hearsTheDecisionOf(OLD).assertIn(OLD, false);
+    }
 
-        start.startup.onBootstrap(
-                0,
-                MessageCodec.encode(new Message.Decided(OLD.decision(), Batch.of(List.of(OLD.tokens())))),
-                start.nowMicros);
+    @Test
+    void emptyFoldersBootstrapWithoutAVoterOnlyIfItIsDeclaredLost() {
+        BootstrapProof second = bootstrap("new", 1, 2, SELF);
+        Start start = Start.onAnEmptyFolder().confirms(1, "new").confirms(2, "new");
+        IntStream.of(1, 2).forEach(peer -> start.announces(peer, LinkHistory.newBuilder()));
 
-        start.assertIn(OLD, false);
+        assertEquals(Optional.empty(), start.waits().hearsTheDecisionOf(second).historyId);
+        assertEquals(List.of(0), start.startup.awaitedVoters());
+
+        start.lost = Set.of(0);
+        start.waits().hearsTheDecisionOf(second).assertIn(second, true);
+        assertEquals(List.of("orders"), start.effects);
+    }
+
+    @Test
+    void aStaleFolderWaitsForEveryVoter() {
+        Start start = Start.onADamagedFolder().proves(1, OLD).proves(2, OLD).waits();
+        assertEquals(List.of(), start.effects);
+        assertEquals(List.of(0), start.startup.awaitedVoters());
+
+        start.proves(0, OLD);
+
+        assertEquals(List.of("orders"), start.effects);
+        assertEquals(List.of(), start.startup.awaitedVoters());
+    }
+
+    @Test
+    void aStaleFolderJoinsTwoVotersThatOrderInItsHistory() {
+        Start start = Start.onADamagedFolder().proves(1, OLD).proves(2, OLD).waits();
+        assertEquals(List.of(), start.ordersIn(1, OLD).ordersIn(2, NEW).effects);
+        assertEquals(List.of("orders"), start.ordersIn(2, OLD).effects);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"14, true", "16, false", "-16, false"})
+    void onlyAFolderOfTheLastQuarterHourStartsWithoutAVoter(int ageMinutes, boolean orders) {
+        Start start = Start.onADamagedFolder();
+        start.folderAge = Duration.ofMinutes(ageMinutes);
+        assertEquals(orders, start.proves(1, OLD).proves(2, OLD).waits().effects.contains("orders"));
     }
 
     @Test

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +57,10 @@ class CatchUpProgressIT {
         try (var group =
                 new LoopbackGroup(LoopbackGroup.createOpen(folder, FreeAddresses.of(4), FREQUENT_CHECKPOINTS))) {
             for (int id = 0; id < 3; id++) {
-                group.join(id, ReplicaOptions.DEFAULT, Mount.of(() -> new WatchedCounter(() -> {})));
+                group.join(
+                        id,
+                        ReplicaOptions.DEFAULT.withLostVoters(Map.of(3, LocalDate.now(ZoneOffset.UTC))),
+                        Mount.of(() -> new WatchedCounter(() -> {})));
             }
             Client client = group.awaitReady().client(group.config.identity(GroupConfig.AUTHORITY));
             for (int i = 0; i < 40; i++) {

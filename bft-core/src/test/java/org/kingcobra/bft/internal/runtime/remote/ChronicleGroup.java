@@ -8,8 +8,11 @@ import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -80,12 +83,27 @@ public final class ChronicleGroup extends LoopbackGroup {
 
     /** Starts these replicas, and waits until they are ready. */
     void start(int... replicaIds) throws InterruptedException {
+        start(Map.of(), replicaIds);
+    }
+
+    /** Starts all other replicas, whose operators declare this one lost. */
+    void startWithout(int lost) throws InterruptedException {
+        start(
+                Map.of(lost, LocalDate.now(ZoneOffset.UTC)),
+                config.addresses().keySet().stream()
+                        .filter(id -> id != lost)
+                        .mapToInt(id -> id)
+                        .toArray());
+    }
+
+    private void start(Map<Integer, LocalDate> lost, int... replicaIds) throws InterruptedException {
         for (ReplicaServer server : IntStream.of(replicaIds)
                 .mapToObj(replicaId -> join(
                         replicaId,
-                        Files.exists(config.keyFile("replica-" + replicaId))
-                                ? ReplicaOptions.DEFAULT
-                                : options(replicaId)))
+                        (Files.exists(config.keyFile("replica-" + replicaId))
+                                        ? ReplicaOptions.DEFAULT
+                                        : options(replicaId))
+                                .withLostVoters(lost)))
                 .toList()) {
             assertTrue(server.awaitReady(WAIT), "replica " + server.id());
         }

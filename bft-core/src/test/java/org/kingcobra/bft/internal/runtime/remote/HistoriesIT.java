@@ -12,10 +12,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -39,6 +42,7 @@ import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
+import org.kingcobra.testing.GroupReport;
 import org.kingcobra.testing.LoopbackGroup;
 
 /** Accidents on more than f folders of a group on the network. */
@@ -107,7 +111,7 @@ class HistoriesIT {
             Files.move(group.folder(id), folder.resolve("unmounted-" + id));
         }
 
-        group.start(1, 2, 3);
+        group.startWithout(0);
         write("false", 40);
         assertNotEquals(first, status().historyId().orElseThrow());
         try (early) {
@@ -141,6 +145,25 @@ class HistoriesIT {
         assertTrue(group.join(3, ChronicleGroup.options(3)).awaitStop().isPresent());
         write("true", 1);
         assertEquals(Collections.nCopies(4, "true"), group.lines(0, 4));
+    }
+
+    @Test
+    void threeEmptyFoldersWaitForTheFourthVoterDespiteAnOldDeclaration() throws Exception {
+        Map<Integer, LocalDate> lastWeek =
+                Map.of(0, LocalDate.now(ZoneOffset.UTC).minusWeeks(1));
+        IntStream.range(1, 4)
+                .forEach(id -> group.join(id, ChronicleGroup.options(id).withLostVoters(lastWeek)));
+
+        await(() -> GroupReport.text()
+                        .lines()
+                        .filter(line -> line.contains("--lost-voter 0="))
+                        .count()
+                == 3);
+        assertEquals(3, Collections.frequency(health(), Optional.of(Health.STARTING)));
+        assertEquals(Optional.empty(), status().historyId());
+
+        group.start(0);
+        write("true", 1);
     }
 
     @Test

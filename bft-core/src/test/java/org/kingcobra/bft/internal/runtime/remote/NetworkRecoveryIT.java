@@ -53,7 +53,7 @@ class NetworkRecoveryIT {
         List<Thread> before = ContractSupport.threads();
         try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
             group.mounts.add(Chronicle.EVENTS);
-            group.start(0, 1, 2);
+            group.startWithout(3);
             Client client = group.client(Identities.generate());
             List<String> events = new CopyOnWriteArrayList<>();
             var _ = client.on(Chronicle.Appended.class, event -> events.add(event.text()));
