@@ -572,6 +572,9 @@ final class SimReplica {
                 disk.sync(() -> {
                     long tookMicros = group.nowMicros() - begunMicros;
                     hasSynced = true;
+                    if (disk.showsBytesOfAFailedSync()) {
+                        group.violate(VOTES_ARE_KEPT, replicaId, "it takes the bytes of a failed sync for durable");
+                    }
                     if (isAlive()) {
                         syncsInInbox++;
                         handle((running, now) -> {

@@ -409,6 +409,11 @@ public final class SimDisk implements Storage {
         keepAll();
     }
 
+    /** Whether a file shows bytes that no sync will write, and that the next power failure destroys. */
+    public boolean showsBytesOfAFailedSync() {
+        return !onlyCached.isEmpty();
+    }
+
     /** The length of an earlier state of a file; 0 if the file has been replaced since. */
     private static int sharedBytes(@Nullable Writes earlier, ByteString whole) {
         return earlier != null && whole.startsWith(earlier.bytes()) ? earlier.size() : 0;
