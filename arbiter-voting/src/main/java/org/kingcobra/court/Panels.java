@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.math.Rational;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
@@ -65,8 +66,13 @@ final class Panels {
                 appealSeats(pool(open, rollSize(open.matter(), call))));
     }
 
+    @DeterminismExemption("each entry follows from its key")
+    private Map<Pool, Integer> appealSeatsByPool() {
+        return appealSeatsByPool;
+    }
+
     private int appealSeats(Pool pool) {
-        return appealSeatsByPool.computeIfAbsent(pool, _ -> assumptions.appealSeats(pool.size, pool.corruptMax));
+        return appealSeatsByPool().computeIfAbsent(pool, _ -> assumptions.appealSeats(pool.size, pool.corruptMax));
     }
 
     /** The corrupt count never falls during a case, because the arbiters that leave the roll may all be honest. */
@@ -137,9 +143,13 @@ final class Panels {
                 round, new Panel(pool.size, pool.corruptMax, seats, errorMillionths(pool, seats), ballots));
     }
 
+    @DeterminismExemption("each entry follows from its key")
+    private Map<Integer, Integer> errorsBySeats(Pool pool) {
+        return errorsByPoolAndSeats.computeIfAbsent(pool, _ -> new TreeMap<>());
+    }
+
     private int errorMillionths(Pool pool, int seats) {
-        Map<Integer, Integer> errorsBySeats = errorsByPoolAndSeats.computeIfAbsent(pool, _ -> new TreeMap<>());
-        return errorsBySeats.computeIfAbsent(seats, _ -> {
+        return errorsBySeats(pool).computeIfAbsent(seats, _ -> {
             Rational error = assumptions.error(pool.size, pool.corruptMax, seats);
             return BigIntegerMath.divide(error.numerator().multiply(MILLION), error.denominator(), RoundingMode.CEILING)
                     .intValueExact();

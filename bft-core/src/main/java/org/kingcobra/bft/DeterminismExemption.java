@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
 
 /**
  * Suppresses the determinism check for code that cannot affect the replicated state, such as a clock reading that only
- * feeds a metric.
+ * feeds a metric, or the getter of a cache whose entries follow from their keys.
  *
  * <p>The exemption covers the annotated method, its lambdas and everything that it calls. On a class, it covers every
  * method. Move the exempt call into a small method, so that the remaining code is still checked. See

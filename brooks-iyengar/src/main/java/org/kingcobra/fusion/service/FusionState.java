@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
@@ -80,7 +81,7 @@ final class FusionState {
     final EvidenceStore book;
     final ChannelHealthScanner summaries;
     /** A workspace, which holds no state between two rounds. */
-    final FusionWorkspace scratch = new FusionWorkspace(FusionLimits.SENSORS_PER_CHANNEL_MAX);
+    private final FusionWorkspace scratch = new FusionWorkspace(FusionLimits.SENSORS_PER_CHANNEL_MAX);
 
     private final ServiceMap<String, Progress> progress;
 
@@ -273,5 +274,10 @@ final class FusionState {
             next++;
         }
         return next;
+    }
+
+    @DeterminismExemption("each fusion overwrites what it reads")
+    FusionWorkspace scratch() {
+        return scratch;
     }
 }

@@ -33,7 +33,7 @@ final class Queries {
         state.service.spend(FusionLimits.roundSteps(channel.sensorCount()));
         return kept(channel, query.round())
                 .orElseThrow(() -> new RefusedException(absent(channel, query.round())))
-                .whole(state.scratch)
+                .whole(state.scratch())
                 .named(query.channel());
     }
 

@@ -37,17 +37,15 @@ import org.kingcobra.fusion.service.SensorRecord.Counts;
 final class SensorStatistics {
     private static final long PERMILLE = 1_000;
 
-    private final EvidenceStore book;
+    private final FusionState state;
     private final Channel channel;
-    private final FusionWorkspace scratch;
     private final List<SensorRecord> records;
     private final List<Map.Entry<Integer, ContractEvidence>> accused = new ArrayList<>();
     private List<String> newlyAlarmed = List.of();
 
     SensorStatistics(FusionState state, Channel channel, List<SensorRecord> before) {
-        this.book = state.book;
+        this.state = state;
         this.channel = channel;
-        this.scratch = state.scratch;
         this.records = new ArrayList<>(before);
     }
 
@@ -146,7 +144,8 @@ final class SensorStatistics {
                 next++;
             }
         }
-        return scratch.fuse(new FusionParameters(reported, tau), lows, highs, reported, Estimator.BOUNDS_MIDPOINT);
+        return state.scratch()
+                .fuse(new FusionParameters(reported, tau), lows, highs, reported, Estimator.BOUNDS_MIDPOINT);
     }
 
     /** Compares a reading with the regions in the scratch. Returns whether that raises an alarm. */
@@ -154,6 +153,7 @@ final class SensorStatistics {
         int sensor = kept.sensor();
         Interval reading = new Interval(kept.lo(), kept.hi());
         SensorRecord before = records.get(sensor);
+        FusionWorkspace scratch = state.scratch();
         Interval others = new Interval(scratch.boundLo(), scratch.boundHi());
         boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());
         ContractScore contract = before.contract().next(isBroken);
@@ -169,6 +169,7 @@ final class SensorStatistics {
     }
 
     private ContractEvidence evidence(KeptReading reading, long round, int reported) {
+        FusionWorkspace scratch = state.scratch();
         return new ContractEvidence(
                 channel.name(),
                 round,
@@ -202,12 +203,12 @@ final class SensorStatistics {
     /** Stores the records, and returns an accusation for each alarm that was raised. */
     List<SensorAccused> store() {
         for (int sensor = 0; sensor < records.size(); sensor++) {
-            book.setRecord(channel.key(sensor), records.get(sensor));
+            state.book.setRecord(channel.key(sensor), records.get(sensor));
         }
         List<SensorAccused> accusations = new ArrayList<>();
         for (Map.Entry<Integer, ContractEvidence> alarm : accused) {
             ContractEvidence evidence = alarm.getValue();
-            accusations.add(book.accuse(
+            accusations.add(state.book.accuse(
                     channel,
                     channel.key(alarm.getKey()),
                     new SensorEvidence(AccusationKind.BROKEN_CONTRACT, evidence.round(), evidence.encode())));

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.untyped.CheckedFactory;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.Simulation;
@@ -85,11 +88,17 @@ class DeterminismCheckTest {
                 : "return Probe::new;";
         try (URLClassLoader loader = compile(answer, members, factory)) {
             Workload workload = ServiceSim.of(factory(loader), Draw::anyRequest).workload();
-            finder = IntStream.rangeClosed(1, row.equals("a plain field") ? 100 : 3)
+            finder = IntStream.rangeClosed(1, 3)
                             .allMatch(seed -> Simulation.run(Simulation.generate(seed, 4, workload), workload)
                                     .isClean())
                     ? "nothing"
                     : "the simulator";
+            Mount checked = DeterminismCheck.beforeStart(List.of(Services.mount(factory(loader))), /* isAlone= */ true)
+                    .getFirst();
+            if (row.startsWith("argument")
+                    && !CheckedFactory.of(checked).orElseThrow().arguments().isEmpty()) {
+                finder = "the replicas";
+            }
         } catch (IllegalArgumentException e) {
             assertContains("is not deterministic", e.toString());
             finder = "the check";

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
@@ -73,10 +74,8 @@ public final class Orders {
         till = service.cell("till", Long.class, 0L);
         service.command(Open.class, (open, call) -> {
             call.require(open.units() > 0, Refusal.NO);
-            long id = bug == Bug.COUNTS_IN_A_FIELD ? ++lastId : 1_000 + 7 * call.nextId();
-            int units = bug == Bug.CACHES_STATICALLY
-                    ? Cache.UNITS.computeIfAbsent(open.note(), note -> open.units())
-                    : open.units();
+            long id = bug == Bug.COUNTS_IN_A_FIELD ? countInAField() : 1_000 + 7 * call.nextId();
+            int units = bug == Bug.CACHES_STATICALLY ? cachedUnits(open) : open.units();
             Order order = new Order(
                     id, call.client(), units, call.afterRunningTime(Duration.ofHours(1), new Expiry(id)), false);
             orders.put(id, order);
@@ -111,6 +110,16 @@ public final class Orders {
             }
         });
         declareQueries(service);
+    }
+
+    @DeterminismExemption("the simulator must find this bug by itself")
+    private long countInAField() {
+        return ++lastId;
+    }
+
+    @DeterminismExemption("the simulator must find this bug by itself")
+    private static int cachedUnits(Open open) {
+        return Cache.UNITS.computeIfAbsent(open.note(), _ -> open.units());
     }
 
     private void declareQueries(Definition service) {

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.admin.ClientRequests.AssignRole;
@@ -110,6 +111,7 @@ class PartiesSimTest extends ReportFixture {
         }
 
         @Override
+        @DeterminismExemption("the simulator must find this bug by itself")
         License find(long id) {
             return CACHE.computeIfAbsent(id, super::find);
         }

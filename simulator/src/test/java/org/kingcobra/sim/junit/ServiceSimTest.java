@@ -18,6 +18,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -210,7 +211,7 @@ class ServiceSimTest extends ReportFixture {
         Sim sim = small();
         Consumer<Definition> answering = service -> {
             long[] plainField = {0};
-            service.query(Visits.class, query -> plainField[0]++);
+            service.query(Visits.class, query -> count(plainField));
         };
         // Only the oracle is asked by a check, so only its count is off.
         lockers(sim, answering, random -> new Visits()).always((lockers, all) -> all.ask(new Visits()));
@@ -219,6 +220,11 @@ class ServiceSimTest extends ReportFixture {
                 failure(sim),
                 "violates correct-replies",
                 "the read Visits[] of client 0 (party a) is answered with 0, but by the service alone with ");
+    }
+
+    @DeterminismExemption("the simulator must find this bug by itself")
+    private static long count(long[] plainField) {
+        return plainField[0]++;
     }
 
     @Test

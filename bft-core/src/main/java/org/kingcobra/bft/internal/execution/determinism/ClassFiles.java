@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLDecoder;
@@ -27,7 +28,7 @@ import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** The class files of a service, as its class loaders give them. Names have slashes, and no class is loaded. */
+/** The class files of a service, as its class loaders give them. Names have slashes. Only {@link #assignableField} loads a class. */
 final class ClassFiles {
     /** These libraries are not followed. {@link Hazard} lists their unsafe methods. */
     private static final Pattern KNOWN = Pattern.compile("(java|jdk|sun|kotlin|scala|com/google/(common|protobuf)"
@@ -249,6 +250,26 @@ final class ClassFiles {
                 .map(type -> type.name)
                 .findFirst()
                 .orElse(access.owner);
+    }
+
+    /** A static field that is not final. This initializes its class, and is empty if that fails. */
+    Optional<Field> assignableField(FieldInsnNode access) {
+        String owner = ownerOf(access);
+        boolean isAssignable = find(owner).stream()
+                .flatMap(type -> type.fields.stream())
+                .anyMatch(field -> field.name.equals(access.name)
+                        && (field.access & (Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC | Opcodes.ACC_VOLATILE)) == 0);
+        for (ClassLoader loader : isAssignable ? loaders : Set.<ClassLoader>of()) {
+            try {
+                if (loader.getResource(owner + ".class") != null) {
+                    return Optional.of(
+                            Class.forName(owner.replace('/', '.'), true, loader).getDeclaredField(access.name));
+                }
+            } catch (ReflectiveOperationException | LinkageError e) {
+                unchecked.add(owner.replace('/', '.') + " cannot be loaded (" + e + ")");
+            }
+        }
+        return Optional.empty();
     }
 
     String nameOf(FieldInsnNode access) {

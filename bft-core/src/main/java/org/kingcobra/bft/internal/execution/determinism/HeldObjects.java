@@ -78,11 +78,11 @@ final class HeldObjects {
         return fieldsWithTables;
     }
 
-    private static Stream<Field> fields(Class<?> type) {
+    static Stream<Field> fields(Class<?> type) {
         return Stream.of(type.getDeclaredFields()).filter(field -> !Modifier.isStatic(field.getModifiers()));
     }
 
-    private static Optional<Object> read(Field field, Object holder) {
+    static Optional<Object> read(Field field, @Nullable Object holder) {
         try {
             return field.trySetAccessible() ? Optional.ofNullable(field.get(holder)) : Optional.empty();
         } catch (IllegalAccessException e) {

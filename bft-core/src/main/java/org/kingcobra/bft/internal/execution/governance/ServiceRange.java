@@ -17,6 +17,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param configuration the digest of the mount's configuration
  * @param collections the names that its factory declares
+ * @param arguments those of its newest version
  */
 public record ServiceRange(
         int tag,
@@ -25,7 +26,8 @@ public record ServiceRange(
         int oldest,
         int newest,
         ImmutableSortedSet<String> collections,
-        ServiceSchema schema) {
+        ServiceSchema schema,
+        ServiceArguments arguments) {
     public ServiceRange {
         checkArgument(
                 tag >= Mount.FIRST_TAG && oldest >= Mount.FIRST_VERSION && newest >= oldest,
@@ -40,7 +42,12 @@ public record ServiceRange(
                 mount.oldestVersion(),
                 mount.newestVersion(),
                 ImmutableSortedSet.copyOf(collections),
-                schema);
+                schema,
+                ServiceArguments.NONE);
+    }
+
+    public ServiceRange withArguments(ServiceArguments changed) {
+        return new ServiceRange(tag, name, configuration, oldest, newest, collections, schema, changed);
     }
 
     public boolean isSameService(ServiceRange other) {
@@ -56,14 +63,15 @@ public record ServiceRange(
                 && schema.matches(other.schema, other.newest);
     }
 
-    /** One version of the same service, with these collections. */
+    /** One version of the same service, with these collections and without arguments. */
     public ServiceRange at(int version, ImmutableSortedSet<String> required) {
-        return new ServiceRange(tag, name, configuration, version, version, required, schema.at(version));
+        return new ServiceRange(
+                tag, name, configuration, version, version, required, schema.at(version), ServiceArguments.NONE);
     }
 
     /** The same service with the schema that another announcement has. */
     ServiceRange withSchemaOf(ServiceRange other) {
-        return new ServiceRange(tag, name, configuration, oldest, newest, collections, other.schema);
+        return new ServiceRange(tag, name, configuration, oldest, newest, collections, other.schema, arguments);
     }
 
     /** The same range, with the collections that both have. */
@@ -75,7 +83,8 @@ public record ServiceRange(
                 oldest,
                 newest,
                 ImmutableSortedSet.copyOf(Sets.intersection(collections, other.collections)),
-                schema);
+                schema,
+                arguments);
     }
 
     public ServiceProto encode() {
@@ -87,6 +96,7 @@ public record ServiceRange(
                 .setNewestVersion(newest)
                 .addAllCollections(collections)
                 .addAllSchema(schema.encode())
+                .addAllArguments(arguments.encode())
                 .build();
     }
 
@@ -99,7 +109,8 @@ public record ServiceRange(
                 service.getOldestVersion(),
                 service.getNewestVersion(),
                 ImmutableSortedSet.copyOf(service.getCollectionsList()),
-                ServiceSchema.decode(service.getSchemaList()));
+                ServiceSchema.decode(service.getSchemaList()),
+                ServiceArguments.decode(service.getArgumentsList()));
     }
 
     public static AnnouncementProto encodeAll(List<ServiceRange> services) {

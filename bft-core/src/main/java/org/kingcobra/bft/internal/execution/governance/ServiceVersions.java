@@ -111,9 +111,13 @@ public final class ServiceVersions {
         table.set(changed);
     }
 
-    /** Takes over the versions of a recovered group. */
+    /** Takes over the versions of a recovered group. A recovery may correct the arguments, so the new voters decide them again. */
     public void inherit(ServiceVersions old) {
-        table.set(old.table());
+        Table inherited = old.table();
+        for (ActiveService each : old.table().byTag().values()) {
+            inherited = inherited.with(each.service().withArguments(ServiceArguments.NONE), each.since());
+        }
+        table.set(inherited);
     }
 
     public boolean hasAnnounced(ClientId replica, List<ServiceRange> services) {
@@ -161,6 +165,7 @@ public final class ServiceVersions {
                                         >= each.size().quorum()))
                 .findFirst();
         next.ifPresent(wanted -> enter(wanted, deciding.get(0), sequence));
+        recordArguments(deciding.get(0));
         return next.isPresent()
                 ? Reply.DONE
                 : Reply.refused(
@@ -188,6 +193,23 @@ public final class ServiceVersions {
         }
         if (table().isRecorded()) {
             announcementOf(next, next.voters().get(0)).forEach(service -> switchIfAllRun(service, deciding, sequence));
+            recordArguments(next);
+        }
+    }
+
+    /** See {@link ServiceArguments} for the rule. */
+    private void recordArguments(Configuration configuration) {
+        for (ActiveService active : table().byTag().values()) {
+            ServiceRange service = active.service();
+            List<ServiceArguments> announced = runners(configuration, service)
+                    .filter(runner -> runner.newest() == active.version())
+                    .map(ServiceRange::arguments)
+                    .toList();
+            ServiceArguments agreed = service.arguments()
+                    .withAgreed(announced, configuration.size().quorum());
+            if (!agreed.equals(service.arguments())) {
+                table.set(table().with(service.withArguments(agreed), active.since()));
+            }
         }
     }
 

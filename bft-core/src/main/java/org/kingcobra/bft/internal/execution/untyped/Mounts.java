@@ -26,6 +26,11 @@ public final class Mounts {
         return new Mount(tag, name, factory, ByteString.EMPTY, Mount.FIRST_VERSION, Mount.FIRST_VERSION, List.of());
     }
 
+    /** The name under which logs and checksums list the requests that are sent to a mount's tag. */
+    public static String untypedRequest(Mount mount) {
+        return "a request to the service " + mount.name();
+    }
+
     /** Creates an instance of a mount's service, with its collections in the given state space. */
     public static Service instantiate(Mount mount, StateSpace space) {
         return mount.factory() instanceof Mount.StateMachineFactory factory

@@ -113,8 +113,8 @@ public final class NetworkLauncher implements Replicas.Networking {
             GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         requireNetty();
         MountChecks.checkSettings(mounts, config.services());
-        DeterminismCheck.beforeStart(mounts);
-        return NetworkReplica.join(config, id, options, mounts, wrapper);
+        List<Mount> checked = DeterminismCheck.beforeStart(mounts, /* isAlone= */ true);
+        return NetworkReplica.join(config, id, options, checked, wrapper);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import com.google.common.io.Resources;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -33,6 +35,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.internal.execution.untyped.CheckedFactory;
 import org.kingcobra.bft.model.Address;
 
 /** Compiles one service for each line of idioms.txt, and packs them into one jar with their libraries. */
@@ -71,6 +74,8 @@ class DeterminismRulesTest {
             kotlin.collections | CollectionsKt | static List<?> shuffled(Iterable<?> all) { return null; } \
                 static List<?> sorted(Iterable<?> all) { return null; } \
                 static HashSet<?> toHashSet(Iterable<?> all) { return null; }
+            com.library | Seats | class Bits { long all; public void add(int n) { all += 1L << n; } \
+                public long count() { return all; } long asked; public long cached() { return asked++ * 0; } }
             com.library | Text | static Set<String> words() { return Set.of("a", "b"); } \
                 static Object first(Set<?> all) { return all.iterator().next(); } \
                 static String upper(String text) { assert text != null; return text.toUpperCase() + words(); } \
@@ -139,6 +144,16 @@ class DeterminismRulesTest {
             handler.close();
         }
         assertEquals(List.of("Capitals.java:11"), linesNamedIn(log.toString(UTF_8)));
+    }
+
+    @Test
+    void replicasCompareOnlyTheDefaultsThatALibraryReads() throws ReflectiveOperationException {
+        Mount checked = DeterminismCheck.beforeStart(List.of(mount("Capitals")), /* isAlone= */ true)
+                .getFirst();
+        assertEquals(
+                Map.of(HostDefault.LOCALE.description(), HostDefault.LOCALE.hash()),
+                Maps.filterKeys(
+                        CheckedFactory.of(checked).orElseThrow().arguments(), name -> name.contains("default")));
     }
 
     @Test
