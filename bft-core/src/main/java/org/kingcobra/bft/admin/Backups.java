@@ -102,12 +102,22 @@ public final class Backups {
      * @param config its {@code group.yaml}, against which all signatures are verified. It is empty only for an embedded group
      * @param authority as many keys of its newest authority as its threshold asks for; none if it had no authority
      * @param changes see {@link #confirming}
+     * @param acceptsDifferentResults see {@link #acceptingDifferentResults}
      */
     public record OldGroup(
-            Optional<GroupConfig> config, List<Identity> authority, Map<String, Optional<ClientId>> changes) {
+            Optional<GroupConfig> config,
+            List<Identity> authority,
+            Map<String, Optional<ClientId>> changes,
+            boolean acceptsDifferentResults) {
         public OldGroup {
             authority = List.copyOf(authority);
             changes = ImmutableMap.copyOf(changes);
+        }
+
+        /** A group whose results the recovery must reproduce. */
+        public OldGroup(
+                Optional<GroupConfig> config, List<Identity> authority, Map<String, Optional<ClientId>> changes) {
+            this(config, authority, changes, false);
         }
 
         /** A group on several machines. */
@@ -131,7 +141,15 @@ public final class Backups {
         public OldGroup confirming(String party, Optional<ClientId> key) {
             Map<String, Optional<ClientId>> all = new TreeMap<>(changes);
             all.put(party, key);
-            return new OldGroup(config, authority, all);
+            return new OldGroup(config, authority, all, acceptsDifferentResults);
+        }
+
+        /**
+         * Lets the services replay the batches after the last checkpoint with other answers or stored values than the old
+         * group had. The recovery then only warns. Use it after a split, where a fixed release must change some results.
+         */
+        public OldGroup acceptingDifferentResults() {
+            return new OldGroup(config, authority, changes, true);
         }
     }
 
@@ -180,10 +198,23 @@ public final class Backups {
      * @param options with a {@link GroupOptions#in folder} that is new or empty. They must name the old group's authority,
      *     if it had one, and may name a new one otherwise
      * @param mounts all services of the old group. They execute the batches after its last checkpoint again
-     * @throws IOException if the source is damaged, the mounts do not fit it, or the folder cannot be written
+     * @throws IOException if the source is damaged, the mounts do not fit it or change a result, or the folder cannot be written
      */
     public static Recovery recover(Path from, int n, GroupOptions options, Mount... mounts) throws IOException {
-        return Replicas.load(Provider.class).recover(from, n, options, List.of(mounts));
+        return Replicas.load(Provider.class)
+                .recover(from, n, options, /* acceptsDifferentResults= */ false, List.of(mounts));
+    }
+
+    /**
+     * As {@link #recover(Path, int, GroupOptions, Mount...)}, but {@linkplain OldGroup#acceptingDifferentResults accepts different
+     * results}.
+     *
+     * @throws IOException if the source is damaged, the mounts do not fit it, or the folder cannot be written
+     */
+    public static Recovery recoverWithDifferentResults(Path from, int n, GroupOptions options, Mount... mounts)
+            throws IOException {
+        return Replicas.load(Provider.class)
+                .recover(from, n, options, /* acceptsDifferentResults= */ true, List.of(mounts));
     }
 
     /**
@@ -194,7 +225,7 @@ public final class Backups {
      * @param from backups, or the owner's data folders. Every certified batch in them is used, and none is changed
      * @param mounts all services of the old group. They execute the batches after its last checkpoint again
      * @throws IOException if no source verifies, two contradict each other, keys of the authority are missing, the mounts do not
-     *     fit, or the new folder is not empty or cannot be written
+     *     fit or change a result, or the new folder is not empty or cannot be written
      * @throws IllegalArgumentException if a quorum of the old group answers, unless it is split
      */
     public static Recovery recover(List<Path> from, OldGroup old, NewGroup successor, Mount... mounts)
@@ -210,8 +241,8 @@ public final class Backups {
      * @param parties new cards, whose replicas have new keys. Each party keeps its own key, unless the caller
      *     {@linkplain OldGroup#confirming confirms} a change
      * @param rules the new group's rules. With those of {@code old}, it keeps a storage limit that was raised later
-     * @throws IOException if no backup verifies, two contradict each other, a source is a folder, or the mounts or the
-     *     cards do not fit
+     * @throws IOException if no backup verifies, two contradict each other, a source is a folder, the mounts or the
+     *     cards do not fit, or the mounts change a result
      */
     public static Rebuilt rebuild(
             List<Path> from, OldGroup old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)
@@ -254,7 +285,8 @@ public final class Backups {
         Backup take(ReplicaGroup group, Path file, Pace pace) throws IOException, InterruptedException;
 
         /** Implements {@link Backups#recover(Path, int, GroupOptions, Mount...)}. */
-        Recovery recover(Path from, int n, GroupOptions options, List<Mount> mounts) throws IOException;
+        Recovery recover(Path from, int n, GroupOptions options, boolean acceptsDifferentResults, List<Mount> mounts)
+                throws IOException;
 
         /** Implements {@link Backups#recover(List, OldGroup, NewGroup, Mount...)}. */
         Recovery recover(List<Path> from, OldGroup old, NewGroup successor, List<Mount> mounts) throws IOException;

@@ -125,7 +125,7 @@ class ArchitectureTest {
             client: admin bft crypto envelope execution membership message receipt session status typed untyped wire
             testing: authority bft client crypto envelope events execution history idempotency membership message receipt runtime schema service state status untyped verify wire
             replica: bft breaker crypto envelope execution governance log membership message order pool schema session state status transfer untyped wire
-            backup: admin bft breaker crypto envelope execution governance log membership message receipt replica schema state status transfer wire
+            backup: admin bft breaker crypto envelope execution governance log membership message receipt replica schema state status transfer untyped wire
             verify: authority backup bft crypto envelope execution idempotency log membership message receipt schema status untyped wire
             history: backup bft breaker crypto envelope execution log membership message order receipt schema state status transfer untyped verify wire
             net: bft crypto wire

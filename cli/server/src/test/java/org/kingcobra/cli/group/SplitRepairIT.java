@@ -1,5 +1,6 @@
 package org.kingcobra.cli.group;
 
+import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,14 +46,15 @@ class SplitRepairIT {
 
     public static final class Notes {
         public Notes(Definition service) {
-            this(service, "mended");
+            this(service, new AtomicReference<>("mended"));
         }
 
-        Notes(Definition service, String host) {
+        /** Replicas would compare a plain argument, and refuse to start. */
+        Notes(Definition service, AtomicReference<String> host) {
             ServiceCell<Long> count = service.cell("count", Long.class, 0L);
             ServiceCell<String> stamp = service.cell("stamp", String.class, "");
             service.command(Add.class, (add, call) -> count.update(old -> old + 1));
-            service.command(Stamp.class, (it, call) -> stamp.update(old -> host));
+            service.command(Stamp.class, (it, call) -> stamp.update(_ -> requireNonNull(host.get())));
         }
     }
 
@@ -61,7 +64,8 @@ class SplitRepairIT {
         this.folder = folder;
     }
 
-    private void join(LoopbackGroup group, int id, String host) {
+    private void join(LoopbackGroup group, int id, String name) {
+        AtomicReference<String> host = new AtomicReference<>(name);
         group.join(
                 id,
                 ReplicaOptions.DEFAULT.withHistory(folder.resolve("history-" + id)),
@@ -133,14 +137,18 @@ class SplitRepairIT {
             await().atMost(LoopbackGroup.WAIT)
                     .until(() -> group.server(0).metrics().health() == ReplicaMetrics.Health.SPLIT);
             assertFalse(group.server(0).awaitReady(Duration.ZERO));
-            expect("recover --from ~/backup --config ~/old/group.yaml --dir ~/early" + service, "recovered batch");
+            expect(
+                    "recover --from ~/backup --config ~/old/group.yaml --dir ~/early --accept-different-results"
+                            + service,
+                    "recovered batch");
         }
         expect(
                 "backup --from ~/old/replica-3 --history ~/history-3 --config ~/old/group.yaml --out ~/own" + service,
                 "up to batch");
-        expect(
-                "recover --from ~/backup ~/own --config ~/old/group.yaml --dir ~/new" + service,
-                "After a split, that is expected");
+        String recover = "recover --from ~/backup ~/own --config ~/old/group.yaml --dir ~/new" + service;
+        CommandRun refused = run(recover);
+        assertTrue(refused.err().contains("--accept-different-results"), refused::toString);
+        expect(recover + " --accept-different-results", "recovered batch", "answered differently");
         try (LoopbackGroup group = new LoopbackGroup(GroupConfig.load(folder.resolve("new/group.yaml")))) {
             IntStream.range(0, 4).forEach(id -> join(group, id, "mended"));
             checkRepaired(group, "new");

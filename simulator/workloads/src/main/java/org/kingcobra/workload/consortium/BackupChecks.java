@@ -242,7 +242,7 @@ final class BackupChecks {
     }
 
     private static boolean warnsOfRelease(StoredGroup.Restored restored) {
-        return restored.warnings().stream().anyMatch(warning -> warning.contains("answered differently"));
+        return !restored.differences().isEmpty();
     }
 
     private void requireRefused(ByteString backup, Digest historyId, String what) throws IOException {
@@ -255,7 +255,7 @@ final class BackupChecks {
         if (restored.isPresent()) {
             InvariantViolationException.unless(
                     restored.get().executor().sequence() <= last
-                            && !restored.get().warnings().isEmpty(),
+                            && (!restored.get().warnings().isEmpty() || warnsOfRelease(restored.get())),
                     TRUE_RECORDS,
                     "an altered backup is accepted");
             group.oracle.checkState(restored.get().executor(), TRUE_RECORDS, "an altered backup");
@@ -300,7 +300,7 @@ final class BackupChecks {
                 sequence,
                 stored.sequence(),
                 restored.executor().sequence(),
-                restored.warnings());
+                restored.differences());
         group.oracle.checkState(restored.executor(), TRUE_RECORDS, "a restored copy");
         if (sequence == group.oracle.reference().sequence()) {
             group.oracle.checkRead(restored.executor(), ClientId.AUTHORITY, STAMPS);

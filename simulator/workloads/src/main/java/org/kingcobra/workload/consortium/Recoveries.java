@@ -106,8 +106,9 @@ final class Recoveries {
     private static Backups.Rebuilt rebuildAmongForgeries(
             GroupDriver lost, List<Path> honest, List<Path> cut, Consortium parties, GroupConfig.Rules rules)
             throws IOException, MalformedStateException {
+        Backups.OldGroup old = Backups.OldGroup.of(lost.initialConfig());
         Backups.Recovery alone =
-                rebuild(lost, honest.subList(0, 1), parties, rules).recovery();
+                rebuild(lost, honest.subList(0, 1), old, parties, rules).recovery();
         ByteString real = ByteString.copyFrom(Files.readAllBytes(honest.get(0)));
         List<Path> all = new ArrayList<>(honest);
         List<ByteString> forgeries = new ArrayList<>(List.of(lost.forger.flipped(real)));
@@ -123,7 +124,8 @@ final class Recoveries {
             all.add(lost.random.below(all.size() + 1), Files.write(lost.newPath(), forged.toByteArray()));
         }
         try {
-            Backups.Rebuilt rebuilt = rebuild(lost, all, parties, rules);
+            // A forged note looks like a wrong release, so the operator must accept it.
+            Backups.Rebuilt rebuilt = rebuild(lost, all, old.acceptingDifferentResults(), parties, rules);
             InvariantViolationException.unless(
                     rebuilt.recovery().genesis().equals(alone.genesis()),
                     TRUE_RECORDS,
@@ -146,7 +148,12 @@ final class Recoveries {
         List<Path> both = new ArrayList<>(List.of(honest));
         both.add(lost.random.below(2), Files.write(lost.newPath(), fork.get().toByteArray()));
         try {
-            rebuild(lost, both, parties, lost.initialConfig().rules());
+            rebuild(
+                    lost,
+                    both,
+                    Backups.OldGroup.of(lost.initialConfig()),
+                    parties,
+                    lost.initialConfig().rules());
         } catch (IOException e) {
             InvariantViolationException.unless(
                     String.valueOf(e.getMessage()).contains(both.get(0) + " and " + both.get(1) + " contradict"),
@@ -158,14 +165,10 @@ final class Recoveries {
     }
 
     private static Backups.Rebuilt rebuild(
-            GroupDriver lost, List<Path> backups, Consortium parties, GroupConfig.Rules rules) throws IOException {
+            GroupDriver lost, List<Path> backups, Backups.OldGroup old, Consortium parties, GroupConfig.Rules rules)
+            throws IOException {
         return new PartyRecovery(
-                backups,
-                Backups.OldGroup.of(lost.initialConfig()),
-                parties,
-                rules,
-                lost.oracle.release(lost.oracle.version()),
-                stopped -> {});
+                backups, old, parties, rules, lost.oracle.release(lost.oracle.version()), stopped -> {});
     }
 
     private GroupDriver found(GroupDriver lost, Consortium parties, Backups.Rebuilt rebuilt)
@@ -204,6 +207,7 @@ final class Recoveries {
             rebuild(
                     lost,
                     backups,
+                    Backups.OldGroup.of(lost.initialConfig()),
                     lost.cards.signAll(keys, lost.agreedTime()),
                     lost.initialConfig().rules());
         } catch (IOException e) {

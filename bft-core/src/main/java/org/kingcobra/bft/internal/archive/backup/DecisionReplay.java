@@ -10,10 +10,13 @@ import com.google.common.collect.Range;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup.Replayed;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup.Restored;
@@ -35,7 +38,6 @@ import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.status.Breaker;
-import org.kingcobra.bft.status.Split;
 
 /**
  * Continues a state with every certified decision in any source. With at most f faulty replicas, a batch has only one, so its
@@ -57,6 +59,7 @@ final class DecisionReplay {
     private final List<Replayed> done = new ArrayList<>();
     private final NavigableMap<Long, Result> results = new TreeMap<>();
     private final Rulings rulings = new Rulings(List.of());
+    private final Set<String> requests = new TreeSet<>();
     private final long lastBatch;
     private final ReplayCheck platform = new ReplayCheck();
     private Path lastSource;
@@ -182,30 +185,25 @@ final class DecisionReplay {
         BatchOutcome result = executor.apply(new DecidedBatch(sequence, batch.envelopes(), batch.digests(), breakers));
         done.add(new Replayed(
                 next.read(), before, result.tree().root(), result.tree().leafCount(), breakers));
+        requests.addAll(result.checksums().keySet());
         long written = LogRecord.Executed.sumOf(result.checksums().values());
         long writes = results.lastEntry().getValue().writes() + written;
         results.put(result.sequence(), new Result(result.chainHead(), writes));
         lastSource = next.source();
     }
 
-    /** The state so far. It has a warning for each source whose notes on a replayed batch all differ from its results. */
+    /** The state so far. It has a difference for each source whose notes on a replayed batch all differ from its results. */
     Restored state() {
+        Set<String> differences = new LinkedHashSet<>();
         for (StoredHistory source : sources) {
             ListMultimap<Long, HeadProto> notes = Multimaps.index(source.heads(), HeadProto::getSequence);
             results.tailMap(results.firstKey(), false).keySet().stream()
                     .filter(batch -> notes.containsKey(batch)
                             && notes.get(batch).stream().noneMatch(this::agrees))
                     .findFirst()
-                    .ifPresent(
-                            batch -> start.warnings()
-                                    .add(
-                                            "By batch " + batch
-                                                    + " the given services have answered differently than the unsigned notes in "
-                                                    + source.source()
-                                                    + " say, or have stored other values. After a split, that is"
-                                                    + " expected: see " + Split.PAGE
-                                                    + ". Otherwise, if you trust that source, this"
-                                                    + " release or its Java is the wrong one, or the history has forked: do not use the result."));
+                    .ifPresent(batch -> differences.add("By batch " + batch
+                            + " the given services have answered differently than the unsigned notes in "
+                            + source.source() + " say, or have stored other values."));
         }
         List<HeadProto> heads = sources.stream()
                 .filter(source -> source.source().equals(lastSource))
@@ -216,7 +214,16 @@ final class DecisionReplay {
                 Lists.transform(done, each -> each.decided().get()),
                 heads,
                 rulings.after(results.firstKey()));
-        return new Restored(executor, lastSource, start.group(), start.historyId(), contents, done, start.warnings());
+        return new Restored(
+                executor,
+                lastSource,
+                start.group(),
+                start.historyId(),
+                contents,
+                done,
+                start.warnings(),
+                differences,
+                requests);
     }
 
     /** A history records no writes, and those that began before the checkpoint cannot be compared. */

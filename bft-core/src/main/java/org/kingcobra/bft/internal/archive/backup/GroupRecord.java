@@ -67,7 +67,7 @@ public record GroupRecord(
     public static List<ServiceRecordProto> servicesOf(List<Mount> mounts) {
         return mounts.stream()
                 .sorted(Comparator.comparingInt(Mount::tag))
-                .map(mount -> ServiceRecordProto.newBuilder()
+                .map(mount -> RecordedCode.note(mount, ServiceRecordProto.newBuilder())
                         .setTag(mount.tag())
                         .setName(mount.name())
                         .setConfiguration(mount.configuration())

@@ -38,6 +38,7 @@ import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
 import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
+import org.kingcobra.bft.internal.util.wire.ServiceRecordProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -57,6 +58,8 @@ public final class StoredGroup {
      * @param source a backup or folder that holds its last batch
      * @param replayed the batches after its checkpoint
      * @param warnings about all sources, in whole sentences
+     * @param differences between the results of the replay and those that the sources have noted, in whole sentences
+     * @param requests the names of the replayed requests
      */
     public record Restored(
             BatchExecutor executor,
@@ -65,7 +68,19 @@ public final class StoredGroup {
             Digest historyId,
             BackupFile.Contents contents,
             List<Replayed> replayed,
-            Set<String> warnings) {
+            Set<String> warnings,
+            Set<String> differences,
+            Set<String> requests) {
+        /** A state without a replay. */
+        public Restored(
+                BatchExecutor executor,
+                Path source,
+                GroupRecord group,
+                Digest historyId,
+                BackupFile.Contents contents) {
+            this(executor, source, group, historyId, contents, List.of(), new LinkedHashSet<>(), Set.of(), Set.of());
+        }
+
         /** The oldest configuration whose keys it rests on: that of its checkpoint. */
         public long configuration() {
             return contents.snapshot()
@@ -241,6 +256,14 @@ public final class StoredGroup {
                         .thenComparingLong(each -> each.chain().newest().number()));
     }
 
+    /** The services as the sources describe them that hold a batch after this one. */
+    public List<ServiceRecordProto> servicesAfter(long sequence) {
+        return sources.stream()
+                .filter(source -> source.decided() > sequence)
+                .flatMap(source -> source.group().services().stream())
+                .toList();
+    }
+
     /** The backups and folders that hold a part of the group's history. */
     public List<Path> paths() {
         return Lists.transform(sources, StoredHistory::source);
@@ -284,8 +307,10 @@ public final class StoredGroup {
                                 + ", but no certified decisions lead there. Clients may have been told that those"
                                 + " batches were executed. Another replica's folder may reach further.");
             }
-            if (!Files.isDirectory(each.source()) && !each.source().equals(start.source())) {
-                state.warnings().addAll(releaseWarnings(each, mounts, observer));
+            if (!Files.isDirectory(each.source())
+                    && !each.source().equals(start.source())
+                    && !state.requests().isEmpty()) {
+                state.differences().addAll(differencesIn(each, mounts, observer));
             }
         }
         problems.forEach(problem -> state.warnings().add("Ignored a source or its state: " + problem + "."));
@@ -311,7 +336,7 @@ public final class StoredGroup {
      * last batch that the backup has notes on, because a later one may hang.
      */
     @SuppressWarnings("IllegalCatch") // The release need not run an older state, and a forger may have kept any.
-    private Set<String> releaseWarnings(StoredHistory backup, List<Mount> mounts, HandlerObserver observer) {
+    private Set<String> differencesIn(StoredHistory backup, List<Mount> mounts, HandlerObserver observer) {
         List<StoredHistory> own = List.of(backup);
         try {
             Restored start = newestCheckpoint(own, mounts, /* isWhole= */ true);
@@ -321,7 +346,7 @@ public final class StoredGroup {
                     .max()
                     .orElse(0);
             var replay = new DecisionReplay(start, own, lastNoted);
-            return replay.advance() ? replay.state().warnings() : Set.of();
+            return replay.advance() ? replay.state().differences() : Set.of();
         } catch (MalformedStateException | RuntimeException e) {
             return Set.of();
         }
@@ -407,8 +432,7 @@ public final class StoredGroup {
                 group.genesis().groupId(), Ed25519.fastest(), group.rules().envelopeBytesMax());
         BatchExecutor executor = newExecutor(group, source.historyId(), envelopes, mounts);
         var contents = new BackupFile.Contents(snapshot, List.of(), List.of());
-        return new Restored(
-                executor, source.source(), group, source.historyId(), contents, List.of(), new LinkedHashSet<>());
+        return new Restored(executor, source.source(), group, source.historyId(), contents);
     }
 
     /** The longer of two branches need not be the true one, so the operator chooses. */

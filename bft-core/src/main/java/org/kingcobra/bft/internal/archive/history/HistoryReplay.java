@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
@@ -176,11 +175,7 @@ public final class HistoryReplay {
         GroupRecord group = GroupRecord.of(end.group()).with(state.configurations(), GroupRecord.servicesOf(mounts));
         BackupFile.Contents contents = signedState(state, folders, end.group());
         Digest historyId = end.group().historyId().orElseThrow();
-        BackupFile.write(
-                file,
-                group,
-                new StoredGroup.Restored(state, file, group, historyId, contents, List.of(), Set.of()),
-                contents);
+        BackupFile.write(file, group, new StoredGroup.Restored(state, file, group, historyId, contents), contents);
     }
 
     private static BackupFile.Contents signedState(BatchExecutor state, List<Path> folders, GroupConfig group)

@@ -117,6 +117,16 @@ public final class ReleaseGate {
                 + ". See " + Release.PAGE);
     }
 
+    /** Whether the folders of an embedded group hold a batch after their newest checkpoint that may run a service's code. */
+    public static boolean hasCommandsAfterCheckpoint(List<? extends Storage> folders) {
+        List<Tail> tails =
+                folders.stream().flatMap(folder -> Tail.allIn(folder).stream()).toList();
+        long checkpoint = tails.stream().mapToLong(Tail::checkpoint).max().orElse(0);
+        return tails.stream()
+                .flatMap(tail -> tail.accepted.stream())
+                .anyMatch(batch -> batch > checkpoint && tails.stream().noneMatch(tail -> tail.idle.contains(batch)));
+    }
+
     /**
      * Judges the folders of an embedded group. It needs no halt, because they hold all that any replica has answered.
      *

@@ -150,11 +150,11 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
 
     @Override
     public void restart(int replica, Mount... mounts) {
-        DeterminismCheck.beforeStart(List.of(mounts));
+        List<Mount> checked = DeterminismCheck.beforeStart(List.of(mounts), /* isAlone= */ false);
         launchAndLink(replica, () -> {
             ReleaseHistory next = releases.getOrDefault(replica, ReleaseHistory.EMPTY.afterStart(replica, firstMounts))
-                    .afterStart(replica, List.of(mounts));
-            replicas().get(replica).restart(Optional.of(List.of(mounts)));
+                    .afterStart(replica, checked);
+            replicas().get(replica).restart(Optional.of(checked));
             releases.put(replica, next);
         });
     }

@@ -22,6 +22,7 @@ import org.kingcobra.bft.internal.execution.typed.ConfiguredFactory;
 import org.kingcobra.bft.internal.execution.typed.MountChecks;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.runtime.ReplayGate;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
@@ -38,7 +39,7 @@ public final class GroupLauncher implements Replicas.Launcher {
     /** Starts a group whose messages pass through a wrapper of its links. The simulator injects faults there. */
     public static ReplicaGroup embedded(int n, GroupOptions options, UnaryOperator<Links> wrapper, Mount... mounts) {
         checkSettings(List.of(mounts));
-        DeterminismCheck.beforeStart(List.of(mounts));
+        List<Mount> checked = DeterminismCheck.beforeStart(List.of(mounts), /* isAlone= */ false);
         List<Identity> identities = identities(new GroupSize(n).n() + options.standbys(), options);
         List<ClientId> keys = identities.stream().map(Identity::id).toList();
         Genesis genesis =
@@ -61,20 +62,20 @@ public final class GroupLauncher implements Replicas.Launcher {
             group = provider(engine).start(replicas, List.of(mounts), options, wrapper.apply(Links.TO_CLIENTS_ONLY));
         } else if (options.folder().isEmpty()) {
             group = EmbeddedGroup.start(
-                    new EmbeddedGroup.Founders(genesis, identities, Map.of()), options, List.of(mounts), wrapper);
+                    new EmbeddedGroup.Founders(genesis, identities, Map.of()), options, checked, wrapper);
         } else {
             GroupFolder folder = GroupFolder.open(options.folder().get().path(), genesis, identities, options);
             if (options.nonce().isPresent() && !folder.genesis().equals(genesis)) {
                 throw new GroupStartException("the folder " + folder.path() + " belongs to " + folder.genesis()
                         + ", but the options specify " + genesis + ": correct the options, or choose another folder");
             }
-
+            ReplayGate.requireRecordedCode(folder, checked);
             Map<Integer, String> outdated =
                     folder.prepareStart(options.folder().get().durability());
             group = EmbeddedGroup.start(
                     new EmbeddedGroup.Founders(folder.genesis(), folder.identities(), outdated),
                     options,
-                    List.of(mounts),
+                    checked,
                     wrapper);
         }
         try {

@@ -111,7 +111,9 @@ public final class BackupProvider implements Backups.Provider {
     }
 
     @Override
-    public Backups.Recovery recover(Path from, int n, GroupOptions options, List<Mount> mounts) throws IOException {
+    public Backups.Recovery recover(
+            Path from, int n, GroupOptions options, boolean acceptsDifferentResults, List<Mount> mounts)
+            throws IOException {
         checkArgument(
                 options.folder().isPresent(),
                 "expected options with a folder for the new group: use GroupOptions.in(folder)");
@@ -119,7 +121,8 @@ public final class BackupProvider implements Backups.Provider {
                 options.nonce().isEmpty(), "expected options without a genesis: a recovered group gets a new genesis");
         Path folder = options.folder().get().path();
         requireNew(folder, List.of(from));
-        LostGroup lost = new LostGroup(List.of(from), Optional.empty(), mounts);
+        LostGroup lost =
+                new LostGroup(List.of(from), Optional.empty(), mounts).requireSameResults(acceptsDifferentResults);
         Optional<Authority> authority = lost.chain().newest().authority();
         if (authority.isPresent() && !authority.equals(options.governingKeys())) {
             throw new IOException(
@@ -141,7 +144,8 @@ public final class BackupProvider implements Backups.Provider {
     public Backups.Recovery recover(
             List<Path> from, Backups.OldGroup known, Backups.NewGroup target, List<Mount> mounts) throws IOException {
         requireNew(target.folder(), from);
-        LostGroup lost = new LostGroup(from, known.config(), mounts);
+        LostGroup lost =
+                new LostGroup(from, known.config(), mounts).requireSameResults(known.acceptsDifferentResults());
         Configuration last = lost.chain().newest();
         lost.requireConfigUnlessEmbedded();
         requireOwner(last, known.authority());

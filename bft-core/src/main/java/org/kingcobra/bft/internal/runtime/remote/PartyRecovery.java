@@ -64,7 +64,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
         }
         GroupConfig old = known.config().orElseThrow();
         this.requireStopped = requireStopped;
-        lost = new LostGroup(backups, known.config(), mounts);
+        lost = new LostGroup(backups, known.config(), mounts).requireSameResults(known.acceptsDifferentResults());
         cards = parties.cards();
         Instant newest = Instant.EPOCH;
         for (PartyCard card : cards) {

@@ -290,7 +290,7 @@ class EmbeddedBackupsTest {
     }
 
     @Test
-    void servicesThatAnswerDifferentlyGetAWarning() throws Exception {
+    void servicesThatAnswerDifferentlyAreRefusedUnlessTheOperatorAcceptsThat() throws Exception {
         Path old = folder.resolve("old");
         try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
                 Client client = group.client(ALICE)) {
@@ -301,8 +301,12 @@ class EmbeddedBackupsTest {
         }
         for (Path from : List.of(file, old)) {
             GroupOptions options = GroupOptions.in(folder.resolve(from.getFileName() + "-new"));
-            List<String> warnings =
-                    Backups.recover(from, 1, options, answering("b")).warnings();
+            String refusal = assertThrows(IOException.class, () -> Backups.recover(from, 1, options, answering("b")))
+                    .toString();
+            assertTrue(refusal.contains("answered differently"), refusal);
+            assertFalse(Files.exists(options.folder().orElseThrow().path()));
+            List<String> warnings = Backups.recoverWithDifferentResults(from, 1, options, answering("b"))
+                    .warnings();
             assertTrue(
                     warnings.stream().anyMatch(warning -> warning.contains("answered differently")),
                     from + ": " + warnings);
@@ -311,7 +315,7 @@ class EmbeddedBackupsTest {
 
     @Test
     @Tag("full")
-    void aBackupWithANewerCheckpointCannotHideTheWarningOfAnOlderOne() throws Exception {
+    void aBackupWithANewerCheckpointCannotHideTheDifferenceOfAnOlderOne() throws Exception {
         GroupOptions options = GroupOptions.in(folder.resolve("old"));
         Path newer = folder.resolve("newer");
         for (Path backup : List.of(file, newer)) { // The clean stop between them takes a checkpoint.
@@ -329,10 +333,10 @@ class EmbeddedBackupsTest {
         BackupFile.write(withoutHeads, real.group(), real, contents);
 
         StoredGroup both = new StoredGroup(List.of(file, withoutHeads), Optional.empty(), Optional.empty());
-        assertEquals(Set.of(), both.restore(List.of(answering("a"))).warnings());
+        assertEquals(Set.of(), both.restore(List.of(answering("a"))).differences());
         StoredGroup.Restored wrong = both.restore(List.of(answering("b")));
         assertEquals(withoutHeads, wrong.source());
-        assertTrue(wrong.warnings().toString().contains("answered differently"), wrong.warnings()::toString);
+        assertTrue(wrong.differences().toString().contains("answered differently"), wrong.differences()::toString);
     }
 
     /** A fixed release does not reach the newer checkpoint from the older one. It must lose neither that state nor the later batches. */
@@ -392,7 +396,7 @@ class EmbeddedBackupsTest {
         BackupFile.write(file, shorter.group(), shorter, shorter.contents());
         StoredGroup.Restored both = new StoredGroup(List.of(file, second), Optional.empty(), Optional.empty())
                 .restore(List.of(Chronicle.MOUNT));
-        assertTrue(both.warnings().toString().contains("the history has forked"), both.warnings()::toString);
+        assertTrue(both.differences().toString().contains("answered differently"), both.differences()::toString);
     }
 
     @Test

@@ -118,7 +118,7 @@ class RedeployTest {
 
     @Test
     @Tag("full")
-    void aRecoveryWarnsIfItsReleaseStoresOtherValues() throws Exception {
+    void aRecoveryRefusesAReleaseThatStoresOtherValues() throws Exception {
         try (ReplicaGroup group = Replicas.embedded(1, in("group"), release(20, true))) {
             group.client(APPLICATION).call(new ChargeFee(1));
             Backups.take(group, folder.resolve("backup"));
@@ -129,9 +129,11 @@ class RedeployTest {
         assertEquals(
                 List.of(),
                 Backups.recover(from, 1, in("equal"), release(20, true)).warnings());
+        assertThrows(IOException.class, () -> Backups.recover(from, 1, in("changed"), release(10, true)));
         assertLinesMatch(
                 List.of(".*stored other values.*"),
-                Backups.recover(from, 1, in("changed"), release(10, true)).warnings());
+                Backups.recoverWithDifferentResults(from, 1, in("changed"), release(10, true))
+                        .warnings());
 
         Backups.recover(folder.resolve("backup"), 1, in("restored"), release(10, true));
         try (ReplicaGroup group = Replicas.embedded(1, in("restored"), release(10, true))) {

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -205,8 +204,7 @@ class BackupsIT {
             decisions.add(0, decisions.get(0));
         }
         var contents = new BackupFile.Contents(Optional.empty(), decisions, List.of());
-        var state = new StoredGroup.Restored(
-                old.executor(), backup, old.group(), Digest.of(new byte[1]), contents, List.of(), Set.of());
+        var state = new StoredGroup.Restored(old.executor(), backup, old.group(), Digest.of(new byte[1]), contents);
         Path file = folder.resolve("relabeled");
         BackupFile.write(file, old.group(), state, contents);
         return file;
