@@ -27,7 +27,7 @@ import org.objectweb.asm.tree.TypeInsnNode;
  *
  * <ol>
  *   <li>A <i>handler</i> is a callback that the constructor creates, and that runs after the constructor has returned.
- *   <li>A value is <i>lasting</i> if a handler has captured it, a static field holds it, or it is part of a lasting value.
+ *   <li>A value is <i>lasting</i> if a handler has captured it, a static field holds it, it is another service, or it is part of a lasting value.
  *   <li>A change of a lasting value in a handler is a finding, unless the service never reads it, as with a metric.
  * </ol>
  */
@@ -45,6 +45,12 @@ final class PlainState {
                     "(get(?!Instance)|compute|values|keySet|entr|(list|descending)?[iI]terator|next[(]|sub|head|tail|first|last|floor"
                             + "|ceiling|lower|higher|peek|element|descending|reversed|row|column|asMap|asList|stream|filter"
                             + "|sorted[(]|limit|skip|find|min|max|orElse|forEach|ifPresent|\\w+Match|requireNonNull)"));
+
+    /** These calls pass parts of the first operand to a callback, but their results may be new. */
+    private static final Pattern MAPPING = Pattern.compile("java/util/(Optional|stream/Stream)[.](map|flatMap)");
+
+    private static final Pattern OTHER_SERVICE =
+            Pattern.compile("org/kingcobra/bft/service/Invocation[$]\\w+[.](service|findService)[(]");
 
     private static final Pattern CHANGING_CALL = Pattern.compile(".*[.]" + ValueUses.CHANGING_NAME);
 
@@ -76,7 +82,7 @@ final class PlainState {
         reached.sites().stream()
                 .filter(state::runsInHandler)
                 .filter(files::isOwn)
-                .forEach(state::addStatic);
+                .forEach(state::addShared);
         while (!state.pending.isEmpty()) {
             Lasting next = state.pending.remove();
             state.uses.direct(next.value()).forEach(use -> state.follow(use, next.entry()));
@@ -142,8 +148,8 @@ final class PlainState {
         IntStream.range(0, handler.operands()).forEach(position -> follow(new Use(handler, position), null));
     }
 
-    private void addStatic(CodeSite site) {
-        if (site.instruction().getOpcode() == Opcodes.GETSTATIC) {
+    private void addShared(CodeSite site) {
+        if (site.instruction().getOpcode() == Opcodes.GETSTATIC || site.calls(OTHER_SERVICE)) {
             add(site, null);
         } else if (site.instruction().getOpcode() == Opcodes.PUTSTATIC) {
             judgeAssignment(site, site);
@@ -170,11 +176,19 @@ final class PlainState {
         } else if (uses.changes(use) && isRead(use)) {
             changes.add(blamed);
         }
-        if (use.position() == 0
-                && (use.opcode() == Opcodes.AALOAD
-                        || PART.matcher(files.signatureAt(user)).lookingAt())) {
+        if (use.position() == 0) {
+            followParts(user, entry);
+        }
+    }
+
+    private void followParts(CodeSite user, @Nullable CodeSite entry) {
+        boolean isPart = user.instruction().getOpcode() == Opcodes.AALOAD
+                || PART.matcher(files.signatureAt(user)).lookingAt();
+        if (isPart) {
             parts.add(user);
             add(user, entry);
+        }
+        if (isPart || user.calls(MAPPING)) {
             IntStream.range(1, user.operands())
                     .mapToObj(user::operand)
                     .flatMap(List::stream)
