@@ -302,8 +302,11 @@ class PartiesIT {
         Path backup = backupWithTail(old);
         Consortium parties = newCardsWithStandby();
         Backups.Rebuilt honest = rebuild(backup, old, parties);
-        Backups.Rebuilt altered = Backups.rebuild(
-                List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.storing(text -> "bank D"), IDS);
+        Mount[] other = {Registry.storing(_ -> "bank D"), IDS};
+        Backups.OldGroup known = Backups.OldGroup.of(old);
+        assertThrows(IOException.class, () -> Backups.rebuild(List.of(backup), known, parties, RULES, other));
+        Backups.Rebuilt altered =
+                Backups.rebuild(List.of(backup), known.acceptingDifferentResults(), parties, RULES, other);
         Backups.Rebuilt elsewhere = rebuild(backup, old, cards("new-"));
         Consent a = consent(honest, "a");
         Consent b = consent(honest, "b");
