@@ -34,8 +34,23 @@ class KeptHistoryTest {
             assertTrue(RenewalRule.allows(), RenewalRule.ADVICE);
             HistorySample.record(temporary, KEPT);
         }
-        GroupConfig group = GroupConfig.load(KEPT.resolve(GroupConfig.FILE_NAME));
         List<BatchOutcome> batches = new ArrayList<>();
+        List<String> lines = replay(batches);
+        if (renews) {
+            Files.write(KEPT.resolve("steps.txt"), lines);
+        }
+        assertIterableEquals(Files.readAllLines(KEPT.resolve("steps.txt")), lines, "Follow CONTRIBUTING.md");
+        assertTrue(batches.stream().anyMatch(batch -> !batch.waitingOn().isEmpty()), "No batch is full.");
+        String name = "kept history "
+                + Digest.of(ByteString.copyFromUtf8(lines.toString())).abbreviated();
+        assertTrue(
+                Files.readString(Path.of("../..", "CHANGELOG.md")).contains(name),
+                "Say in CHANGELOG.md why there is a " + name);
+    }
+
+    /** Collects the batches, and returns the lines of {@code steps.txt}. It throws if an answer differs. */
+    static List<String> replay(List<BatchOutcome> batches) throws Exception {
+        GroupConfig group = GroupConfig.load(KEPT.resolve(GroupConfig.FILE_NAME));
         HistoryReplay.Listener listener = new HistoryReplay.Listener() {
             @Override
             public void executed(BatchOutcome batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
@@ -52,15 +67,6 @@ class KeptHistoryTest {
                 batch -> batch.sequence() + " " + batch.steps() + " "
                         + batch.checksums().values()));
         end.stateRoots().forEach((service, root) -> lines.add(service + " " + root));
-        if (renews) {
-            Files.write(KEPT.resolve("steps.txt"), lines);
-        }
-        assertIterableEquals(Files.readAllLines(KEPT.resolve("steps.txt")), lines, "Follow CONTRIBUTING.md");
-        assertTrue(batches.stream().anyMatch(batch -> !batch.waitingOn().isEmpty()), "No batch is full.");
-        String name = "kept history "
-                + Digest.of(ByteString.copyFromUtf8(lines.toString())).abbreviated();
-        assertTrue(
-                Files.readString(Path.of("../..", "CHANGELOG.md")).contains(name),
-                "Say in CHANGELOG.md why there is a " + name);
+        return lines;
     }
 }

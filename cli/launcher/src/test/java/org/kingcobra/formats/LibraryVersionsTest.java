@@ -29,7 +29,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -85,14 +84,14 @@ class LibraryVersionsTest {
         oldest.close();
     }
 
-    private Object onOldest(String name, Class<?>[] types, Object... arguments) throws ReflectiveOperationException {
-        Method method = oldest.loadClass(getClass().getName()).getDeclaredMethod(name, types);
+    private Object onOldest(String name) throws ReflectiveOperationException {
+        Method method = oldest.loadClass(getClass().getName()).getDeclaredMethod(name);
         method.setAccessible(true);
-        return method.invoke(null, arguments);
+        return method.invoke(null);
     }
 
     private void assertAlike(String method, List<String> newest, int acceptedMin) throws ReflectiveOperationException {
-        assertIterableEquals(newest, (List<?>) onOldest(method, new Class<?>[0]));
+        assertIterableEquals(newest, (List<?>) onOldest(method));
         long refused = newest.stream().filter(line -> line.endsWith(REFUSED)).count();
         assertTrue(refused >= acceptedMin && newest.size() - refused >= acceptedMin, refused + " are refused");
     }
@@ -168,7 +167,7 @@ class LibraryVersionsTest {
     /** The chain head covers the answers, so this also finds a library's error message in one. */
     @Test
     void validAndDamagedCommandsGetEqualAnswers() throws Exception {
-        assertIterableEquals(executeCommands(), (List<?>) onOldest("executeCommands", new Class<?>[0]));
+        assertIterableEquals(executeCommands(), (List<?>) onOldest("executeCommands"));
     }
 
     private static List<String> executeCommands() {
@@ -187,7 +186,7 @@ class LibraryVersionsTest {
 
     @Test
     void replicasCompareTheirVersionsOnlyIfTheServiceParsesByItself() throws Exception {
-        List<?> old = (List<?>) onOldest("comparedArguments", new Class<?>[0]);
+        List<?> old = (List<?>) onOldest("comparedArguments");
         assertEquals(comparedArguments().getFirst(), old.getFirst());
         assertNotEquals(comparedArguments().getLast(), old.getLast());
     }
@@ -236,11 +235,11 @@ class LibraryVersionsTest {
     }
 
     @Test
-    void theOldestVersionsReproduceTheKeptHistory(@TempDir Path folder) throws Exception {
-        var _ = onOldest("replayKeptHistory", new Class<?>[] {Path.class}, folder);
+    void theOldestVersionsReproduceTheKeptHistory() throws Exception {
+        assertEquals(Files.readAllLines(KeptHistoryTest.KEPT.resolve("steps.txt")), onOldest("replayKeptHistory"));
     }
 
-    static void replayKeptHistory(Path folder) throws Exception {
-        new KeptHistoryTest().thisBuildReproducesTheKeptHistory(folder);
+    static List<String> replayKeptHistory() throws Exception {
+        return KeptHistoryTest.replay(new ArrayList<>());
     }
 }
