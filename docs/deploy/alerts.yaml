@@ -1,6 +1,7 @@
 # Prometheus rules. Each group is one job whose name begins with "kingcobra". The job may have all replicas, or only your own.
 # A gateway belongs to that job, or to one whose name begins with "kingcobra-gateway".
 # Rules about the whole group need half of the scraped replicas, so that one faulty replica of several does not raise them.
+# The annotation "findings", or the label "kind", says under which kinds kingcobra status and the console show the same problem.
 groups:
   - name: kingcobra
     rules:
@@ -9,12 +10,14 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
+          findings: down_replica
           summary: "{{ $labels.instance }} does not answer. Read its log, and start it again."
       - alert: KingCobraReplicaNotReady
         expr: kingcobra_health{state="ready"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
+          findings: unready_replica several_histories mixed_releases
           summary: "Replica {{ $labels.replica }} is not ready. /readyz reports the reason."
       - record: job:kingcobra_group:present
         expr: group by (job) (up{job=~"kingcobra.*", job!~"kingcobra-gateway.*"})
@@ -41,6 +44,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          findings: no_quorum lost_votes service_split
           summary: "The group has no quorum, or the scraped replicas cannot reach it. Run kingcobra status, and restart the failed replicas or repair the network."
       # The failure of a party's own replica says nothing about the group.
       - record: job:kingcobra_unobserved:present
@@ -50,12 +54,14 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
+          findings: silent_group
           summary: "No scraped replica is ready. The rest of the group may still serve. Read the log, and run kingcobra status."
       - alert: KingCobraNoFaultTolerated
         expr: quantile by (job) (0.5, kingcobra_faults_tolerated) < 1 unless job:kingcobra_unobserved:present
         for: 5m
         labels: {severity: critical}
         annotations:
+          findings: unreachable_replica
           summary: "One more fault may stop the group. Suspend maintenance, and run kingcobra status."
       # The second part finds one of several groups, for a day after it has gone.
       - alert: KingCobraNotScraped
@@ -65,6 +71,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          findings: unchecked_replicas
           summary: "Prometheus has no target for a group, so no other rule can fire. Check the service discovery."
       - alert: KingCobraStalled
         expr: >-
@@ -86,17 +93,20 @@ groups:
           >= on (job) group_left () count by (job) (kingcobra_quorum > 0) / 2
         labels: {severity: warning}
         annotations:
+          findings: open_breaker
           summary: "{{ $labels.handler }} of the service {{ $labels.service }} has hung or exhausted the heap, and no longer runs (client: {{ $labels.client }}). Fix it in the service's next version, or run kingcobra govern set breakersLiftedUpToBatch={{ $labels.batch }}."
       - alert: KingCobraAwaitsCircuitBreaker
         expr: count by (job, service, handler, client, batch) (kingcobra_circuit_breaker{state="voted"})
         for: 1m
         labels: {severity: warning}
         annotations:
+          findings: breaker_vote
           summary: "{{ $value }} scraped replicas wait for a circuit breaker for {{ $labels.handler }} of the service {{ $labels.service }} (client: {{ $labels.client }}). Start all voters, or run kingcobra govern breaker."
       - alert: KingCobraQueryDeclined
         expr: count by (job, service, handler, client) (kingcobra_circuit_breaker{state="declined"})
         labels: {severity: warning}
         annotations:
+          findings: declined_query
           summary: "A fast read has hung in {{ $labels.handler }} of the service {{ $labels.service }} (client: {{ $labels.client }}), so {{ $value }} scraped replicas decline it for a day. Fix the handler."
       - alert: KingCobraProofAgainstReplica
         expr: count by (job, peer) (kingcobra_misbehavior_total{kind="proof"} > 0)
@@ -112,18 +122,21 @@ groups:
         expr: max without (role) (job_peer:kingcobra_conviction_timestamp_seconds:median) > time() - 3600
         labels: {severity: critical, evidence: proof}
         annotations:
+          findings: convicted_replica
           summary: "Proof: the group has convicted replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} ({{ $labels.offense }}). Run kingcobra convictions."
       - alert: KingCobraConvictedVoter
         expr: job_peer:kingcobra_conviction_timestamp_seconds:median{role="voter"}
         for: 5m
         labels: {severity: critical, evidence: proof}
         annotations:
+          findings: convicted_voter
           summary: "Proof: replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} is convicted, and still votes. Run kingcobra convictions for the next steps."
       - alert: KingCobraAbsentReplica
         expr: quantile by (job, peer, party) (0.5, kingcobra_absent_seconds) >= 3600
         for: 5m
         labels: {severity: info, evidence: statistics}
         annotations:
+          findings: absent_replica
           summary: "Statistics: replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} was absent for {{ $value | humanizeDuration }} of the last day. Ask its operator why."
       - alert: KingCobraReplacementsPaused
         expr: quantile by (job) (0.5, kingcobra_replacements_left) < 1 and quantile by (job) (0.5, kingcobra_standbys) > 0
@@ -135,6 +148,7 @@ groups:
         expr: sum by (job, peer) (increase(kingcobra_misbehavior_total{kind!="proof"}[15m])) > 0
         labels: {severity: warning, evidence: testimony}
         annotations:
+          findings: distrusted_replica
           summary: "Testimony: a scraped replica suspects replica {{ $labels.peer }}, without proof. Its log reports the reason."
       # A gateway or a Spring application reports this. A wrong answer that its client can prove becomes a conviction.
       - alert: KingCobraWrongAnswers
@@ -146,11 +160,13 @@ groups:
         expr: increase(kingcobra_divergences_total[1h]) > 0
         labels: {severity: critical}
         annotations:
+          findings: split
           summary: "Replica {{ $labels.replica }} has diverged. Check its settings, and that the services are deterministic."
       - alert: KingCobraDamagedFiles
         expr: kingcobra_damaged_files_total > 0
         labels: {severity: warning}
         annotations:
+          findings: damaged_files
           summary: "Replica {{ $labels.replica }} has replaced damaged files since its start. Read its log, and check its disk."
       - alert: KingCobraLeaderChangesOften
         expr: quantile by (job) (0.5, increase(kingcobra_leader_changes_total[15m])) > 8
@@ -199,6 +215,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
+          findings: filling_disk
           summary: "The history disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full. Enlarge it, or set --history-max-size."
       # A hole that shrinks is being filled.
       - alert: KingCobraHistoryHole
@@ -206,6 +223,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          findings: history_hole
           summary: "The history of {{ $labels.instance }} lacks {{ $value }} batches, and cannot fetch them. Its log says what to do."
       # KingCobraShareFillsUp covers the stores that only the group's limit binds, unless the group is open to any key.
       - alert: KingCobraStoreFillsUp
@@ -217,6 +235,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          findings: filling_store
           summary: "The store '{{ $labels.store }}' is 40 % full, and in an open group a single key can use only half of it. Remove entries, or raise its capacity."
       - alert: KingCobraHeapFillsUp
         expr: sum by (job, instance) (jvm_memory_used_bytes{job=~"kingcobra.*", area="heap"}) / sum by (job, instance) (jvm_memory_max_bytes{area="heap"}) > 0.85
@@ -229,6 +248,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          findings: filling_disk
           summary: "The disk of {{ $labels.instance }} is 85 % full. Enlarge it."
       # The rules on the chart's backups need kube-state-metrics. The pod RELEASE-0 identifies the CronJob RELEASE-backup.
       - record: cronjob:kingcobra_backup:present
@@ -282,6 +302,7 @@ groups:
           and quantile by (job, share) (0.5, kingcobra_share_needs_room) > 0.5
         labels: {severity: warning}
         annotations:
+          findings: filling_share
           summary: >-
             The share {{ $labels.share }} {{ if eq $value 0.0 }}is full{{ else if gt $value 2419200.0 }}is nearly full{{ else }}will be full in {{ $value | humanizeDuration }}{{ end }}.
             A full share refuses new data.
@@ -290,6 +311,7 @@ groups:
         expr: quantile by (job, party) (0.5, kingcobra_party_suspended) > 0
         labels: {severity: warning}
         annotations:
+          findings: suspended_party
           summary: "The parties have suspended {{ $labels.party }}, so the group refuses its clients. Run kingcobra govern suspend --lift to end the suspension."
       # Each replica takes the names from its own key folder, so they need to agree only on the kind.
       # Anybody can create a key, a channel or a type. So an unknown owner raises only "info", and no client raises "critical".
@@ -382,9 +404,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A case of the service {{ $labels.subject }} waits for arbiters. Start or enroll arbiters, or let the authority decide."
+      - alert: KingCobraAssetUnbalanced
+        expr: job_subject:kingcobra_agreed_warnings:count{kind="unbalanced_asset"}
+        labels: {severity: critical}
+        annotations:
+          summary: "The sums of the asset {{ $labels.subject }} do not add up. Stop the clients, and keep the replicas' folders."
+      - alert: KingCobraRequestIdsForgotten
+        expr: job_subject:kingcobra_agreed_warnings:count{kind="short_id_window"}
+        labels: {severity: info}
+        annotations:
+          summary: "A client with little storage forgets its request ids early. Raise the storage limit or the client's allowance."
       - alert: KingCobraServicesNotWatched
         expr: kingcobra_services_readable == 0 and on (job, instance) kingcobra_health{state="ready"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
+          findings: unread_group
           summary: "{{ $labels.instance }} cannot read the detections of its services. Its log reports the reason."

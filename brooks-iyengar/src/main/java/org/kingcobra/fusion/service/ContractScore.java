@@ -15,7 +15,7 @@ import org.kingcobra.bft.math.Rational;
  * close succession raise an alarm, which stays active until the score returns to 0.
  *
  * <p>While at most tau sensors are faulty, an interval that contains the true value never misses. Suppose that a sensor
- * misses with a probability of at most 0.27 %, regardless of earlier rounds. The probability of a false alarm within n
+ * misses with a probability of at most 0.34 %, regardless of earlier rounds. The probability of a false alarm within n
  * rounds is then at most n / 2^20. Real misses are correlated, so intervals must be wide enough to cover the
  * differences between the sensors' locations. See {@code docs/internals/fusion-derivations.md#the-alarm}.
  *

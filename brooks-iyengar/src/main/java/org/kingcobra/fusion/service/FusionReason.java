@@ -13,7 +13,7 @@ enum FusionReason implements Reason {
             + " again"),
     ROUNDS_CLOSE_BY_TIME("the rounds of this channel close automatically"),
     ALARM_PREMISE("at most {0} of the sensors may be faulty, and an honest one misses the true value with a"
-            + " probability of at most 0.27 % in each measurement, whatever came before"),
+            + " probability of at most 0.34 % in each measurement, whatever came before"),
     CHANNEL_NOT_PUBLIC("customers cannot read this channel: its owner can allow that with SetPublic"),
     NO_SUCH_CHANNEL("no channel has this name: create it first, or use the full name SERVICE/NAME for a service's"
             + " channel. A service must write /NAME for a client's channel"),

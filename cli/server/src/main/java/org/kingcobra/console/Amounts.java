@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Map;
 import org.kingcobra.bft.Client;
+import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 
@@ -11,9 +12,8 @@ import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 record Amounts(Map<String, Asset> known, boolean hasSeveral) {
     static Amounts of(ConsoleSnapshot snapshot) {
         Map<String, Asset> known = new HashMap<>();
-        snapshot.money()
-                .ifPresent(money ->
-                        money.assets().forEach(each -> known.put(each.asset().name(), each.asset())));
+        snapshot.health().assets().forEach(each -> known.put(each.asset().name(), each.asset()));
+        snapshot.court().map(CourtState::asset).ifPresent(asset -> known.put(asset.name(), asset));
         return new Amounts(known, known.keySet().stream().anyMatch(name -> !name.equals(Asset.FIRST)));
     }
 

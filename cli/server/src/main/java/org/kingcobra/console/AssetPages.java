@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.Lists;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,13 +16,11 @@ import org.kingcobra.console.ConsoleSnapshot.AssetState;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.AssetBalance;
-import org.kingcobra.mac.LedgerQueries.AssetsOf;
 import org.kingcobra.mac.LedgerQueries.ListAssets;
 import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
-import org.kingcobra.mac.Supply;
 
 /**
  * The lists of assets, and the page of one. A party can define any number of assets under its name, and send each to any account. So a
@@ -33,12 +32,12 @@ record AssetPages(Client client, KeyNames names) {
     private static final int SAMPLE_OF_A_PARTY_MAX = 3;
     private static final int SHOWN = 8;
 
-    /** The assets of the overview: the group's own first, and then a few of each party. */
-    static List<AssetState> sample(Client client, Supply ofFirst) {
+    /** The assets of the overview: the group's own first, and then a few of each party. There are none without a ledger. */
+    static List<AssetState> sample(QuerySource source) {
         Map<String, List<Asset>> byParty = new TreeMap<>();
         Optional<String> after = Optional.empty();
         for (int pages = 0; pages < PAGES_MAX && (pages == 0 || after.isPresent()); pages++) {
-            List<Asset> page = client.call(new ListAssets(after));
+            List<Asset> page = Lookups.findIn(source, new ListAssets(after)).orElse(List.of());
             page.forEach(asset -> byParty.computeIfAbsent(partyOf(asset.name()), party -> new ArrayList<>())
                     .add(asset));
             after = lastIfFull(page).map(last -> afterPartyOf(last).orElse(last));
@@ -47,13 +46,11 @@ record AssetPages(Client client, KeyNames names) {
                 .flatMap(party ->
                         party.getValue().stream().limit(party.getKey().isEmpty() ? SAMPLE_MAX : SAMPLE_OF_A_PARTY_MAX))
                 .limit(SAMPLE_MAX)
-                .map(asset -> new AssetState(
-                        asset,
-                        asset.name().equals(Asset.FIRST) ? ofFirst : client.call(new TotalSupply().in(asset.name()))))
+                .map(asset -> new AssetState(asset, source.call(new TotalSupply().in(asset.name()))))
                 .toList();
     }
 
-    private static String partyOf(String asset) {
+    static String partyOf(String asset) {
         return asset.substring(0, Math.max(0, asset.indexOf(':')));
     }
 
@@ -72,8 +69,7 @@ record AssetPages(Client client, KeyNames names) {
 
     /** The page of an account in an asset. */
     static String path(ClientId key, String asset) {
-        return KeyNames.path(key)
-                + (asset.equals(Asset.FIRST) ? "" : "?asset=" + URLEncoder.encode(asset, StandardCharsets.UTF_8));
+        return KeyNames.path(key) + "?asset=" + URLEncoder.encode(asset, StandardCharsets.UTF_8);
     }
 
     Optional<Detail> all(Optional<String> after) {
@@ -139,34 +135,26 @@ record AssetPages(Client client, KeyNames names) {
                             "Those that this key may see, newest first.",
                             Html.of(
                                     "{}{}",
-                                    money.payments(page.payments(), Optional.empty()),
+                                    money.payments(page.payments(), Optional.empty(), Map.of()),
                                     Html.pager(path(name), before, page.next().orElse(0L))))));
         });
     }
 
-    /** A holder's accounts. It is empty if they are private. */
-    Optional<Section> accountsOf(ClientId key, Optional<String> after) {
-        return Lookups.find(client, new AssetsOf(key, after))
-                .map(page -> new Section(
-                        "assets",
-                        "Assets",
-                        "Its account in each asset. Anybody can send it any asset, so check the issuer.",
-                        Html.of(
-                                "{}{}",
-                                page.isEmpty()
-                                        ? Html.none("There is no account to show.")
-                                        : Html.folded(
-                                                "assets-more",
-                                                page,
-                                                SHOWN,
-                                                some -> Html.table(
-                                                        List.of("Asset", "Issuer", "Balance", "In escrow"),
-                                                        some.stream()
-                                                                .map(each -> row(key, each))
-                                                                .toList())),
-                                pager(
-                                        KeyNames.path(key),
-                                        page.stream().map(AssetBalance::asset).toList()))));
+    /** One page of a holder's accounts. */
+    Section accountsOf(ClientId key, List<AssetBalance> page) {
+        List<String> columns = List.of("Asset", "Issuer", "Balance", "In escrow");
+        return new Section(
+                "assets",
+                "Assets",
+                "Its account in each asset. Anybody can send it any asset, so check the issuer.",
+                Html.of(
+                        "{}{}",
+                        Html.folded(
+                                "assets-more",
+                                page,
+                                SHOWN,
+                                some -> Html.table(columns, Lists.transform(some, each -> row(key, each)))),
+                        pager(KeyNames.path(key), Lists.transform(page, AssetBalance::asset))));
     }
 
     private List<Object> row(ClientId key, AssetBalance account) {

@@ -58,7 +58,7 @@ final class CasePage {
                                 names.list(open.awaited()),
                                 CaseSection.timeLimit(open))),
                 Html.fact("Claimant", names.of(matter.claimant())),
-                verdicts.hearing(matter, open.panels()));
+                verdicts.hearing(matter, open.panels(), Integer.MAX_VALUE));
     }
 
     private Html closed(Verdict verdict) {
@@ -79,7 +79,7 @@ final class CasePage {
                 verdict.outcome()
                         .map(outcome -> Html.fact(
                                 "Outcome", Html.of("<b class='sentence'>{}</b>", VerdictSection.gist(verdict)))),
-                verdicts.facts(verdict));
+                verdicts.facts(verdict, Integer.MAX_VALUE));
     }
 
     private Html title(String ground, String offense, ClientId accused) {

@@ -1,8 +1,10 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.Streams;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
@@ -15,20 +17,10 @@ import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 
 /** The page of a channel: its results over time, its rules, and all its sensors. */
-final class ChannelPage {
+record ChannelPage(Client client, ServiceHealth health, KeyNames names) {
     private static final int ROUNDS = 128;
     private static final int ROWS_SHOWN = 8;
     private static final List<String> COLUMNS = List.of("Time", "Value", "Bounds", "Readings");
-
-    private final Client client;
-    private final ServiceHealth health;
-    private final SensorSection parts;
-
-    ChannelPage(Client client, ServiceHealth health, KeyNames names) {
-        this.client = client;
-        this.health = health;
-        parts = new SensorSection(health, names);
-    }
 
     /** A legal name needs no escape in a query. It cannot be part of the path, because ".." is legal. */
     static String path(String channel) {
@@ -42,24 +34,28 @@ final class ChannelPage {
                 .map(channel -> new Detail(
                         "Channel " + name,
                         head(channel, before),
-                        List.of(
-                                new Section(
-                                        "sensors",
-                                        "Sensors",
-                                        "The bar is a sensor's score, which raises an alarm when it is full. The premise is that "
-                                                + ContractScore.premise(channel.sensors()
-                                                        .summary()
-                                                        .tau()) + ".",
-                                        Html.of(
-                                                "<div class='card'>{}</div>",
-                                                parts.sensors(channel, ROWS_SHOWN, Integer.MAX_VALUE))),
-                                results(channel))));
+                        Streams.concat(
+                                        new SensorErrors(client, names).sectionOf(channel).stream(),
+                                        Stream.of(sensors(channel), results(channel)))
+                                .toList()));
+    }
+
+    private Section sensors(ChannelState channel) {
+        return new Section(
+                "sensors",
+                "Sensors",
+                "The bar is a sensor's score, which raises an alarm when it is full. The premise is that "
+                        + ContractScore.premise(channel.sensors().summary().tau()) + ".",
+                Html.of(
+                        "<div class='card'>{}</div>",
+                        new SensorSection(health, names).sensors(channel, ROWS_SHOWN, Integer.MAX_VALUE)));
     }
 
     private Html head(ChannelState channel, long before) {
         FusionConfig config = channel.sensors().config();
         ChannelRules rules = config.rules();
         List<ClosedRound> rounds = channel.rounds();
+        SensorSection parts = new SensorSection(health, names);
         return Html.of(
                 "{}{}<div class='card large'>{}{}</div>",
                 Html.heading(

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kingcobra.console.Assessment.Topic;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
+import org.kingcobra.console.Finding.Kind;
 
 /** A page of the console as one HTML document. It is a pure function of a snapshot, and refers to no other file or host. */
 public final class ConsolePage {
@@ -58,10 +60,10 @@ public final class ConsolePage {
     private final KeyNames names;
     private final boolean isLive;
     private final String policy;
-    private final Optional<String> problem;
+    private final Optional<Finding> problem;
 
     private ConsolePage(
-            ConsoleSnapshot snapshot, KeyNames names, boolean isLive, String policy, Optional<String> problem) {
+            ConsoleSnapshot snapshot, KeyNames names, boolean isLive, String policy, Optional<Finding> problem) {
         this.snapshot = snapshot;
         this.names = names;
         this.isLive = isLive;
@@ -70,7 +72,7 @@ public final class ConsolePage {
     }
 
     /**
-     * The overview without a script, to be saved as a file.
+     * The overview without a script, to be saved as the demo's report.
      *
      * @param extra sections that follow the headline
      * @param styles the style sheets within those sections, which the policy then allows
@@ -88,15 +90,21 @@ public final class ConsolePage {
      *
      * @param problem why the snapshot is stale, if it is
      */
-    static ConsolePage live(ConsoleSnapshot snapshot, KeyNames names, Optional<String> problem) {
+    static ConsolePage live(ConsoleSnapshot snapshot, KeyNames names, Optional<Finding> problem) {
         return new ConsolePage(snapshot, names, true, LIVE_POLICY, problem);
     }
 
     String overview(List<Section> extra, Html activity) {
-        SummarySection summary = new SummarySection(snapshot, names);
+        Assessment assessment = new Assessment(snapshot, problem);
+        // A saved page says nothing about the replicas' readiness, and will never learn it.
+        List<Topic> topics = assessment.topics().stream()
+                .filter(topic -> isLive || topic.kind() != Kind.UNCHECKED_REPLICAS)
+                .toList();
+        SummarySection summary = new SummarySection(snapshot, names, topics);
         List<Section> sections =
                 Stream.concat(extra.stream(), sections(activity)).toList();
-        return document(String.join(" ", summary.headline()), Html.EMPTY, summary.html(), sections, "");
+        Html head = summary.html(new ReplicaSection(snapshot).tolerance(assessment));
+        return document(summary.headline(), Html.EMPTY, head, sections, "");
     }
 
     /** The query fills the search field. */
@@ -121,12 +129,12 @@ public final class ConsolePage {
                         <header id='top'><div class='bar'><span class='brand'>{}</span><code class='group' title='group {}'>{}</code>
                         {}<nav aria-label='Sections'>{}{}</nav><span id='freshness'>{}</span></div>
                         {}</header>
-                        <main id='main'>{}{}{}</main>
+                        <main id='main'>{}{}{}{}</main>
                         <footer id='legend'>{}</footer>
                         </div>{}</body></html>
                         """,
                         policy,
-                        problem.isPresent() ? "Stale: " : "",
+                        problem.isPresent() ? "Stale: " : isLive ? "" : "Demo: ",
                         title,
                         Html.trusted(STYLE),
                         problem.isPresent() ? "stale" : isLive ? "live" : "saved",
@@ -140,8 +148,11 @@ public final class ConsolePage {
                                 SearchPage.QUERY_MAX),
                         home,
                         sections.stream().map(section -> Html.of("<a href='#{}'>{}</a>", section.id, section.title)),
-                        problem.isPresent() ? "Stale" : isLive ? "Live" : "Saved page",
+                        problem.isPresent() ? "Stale" : isLive ? "Live" : "Demo",
                         banner(snapshot, problem),
+                        Html.when(
+                                !isLive,
+                                "<p class='todo'><b>This is a demo.</b> The group ran only for this report, and its offenders were told to misbehave.</p>"),
                         Html.when(
                                 snapshot.money()
                                         .filter(ConsoleSnapshot.MoneyState::isPartial)
@@ -162,7 +173,7 @@ public final class ConsolePage {
         return Stream.of(
                         parties.flatMap(PartySections::proposals),
                         parties.map(PartySections::parties),
-                        new ShareSection(snapshot.shares(), snapshot.money().isPresent()).section(),
+                        ShareSection.of(snapshot).section(),
                         snapshot.status().flatMap(status -> new ServiceSection(status).section()),
                         Optional.of(new ReplicaSection(snapshot).section(activity)),
                         new QueueSection(health.waiting().queues(), names).section(),
@@ -177,10 +188,9 @@ public final class ConsolePage {
                         court.filter(state -> !state.tree().isEmpty())
                                 .map(state -> new TreeSection(state, names).section()),
                         snapshot.money()
-                                .filter(money -> money.supply().minted() > 0
-                                        || money.assets().size() > 1
-                                        || !money.supply().isConserved())
-                                .map(money -> new MoneySection(names, names.amounts()).section(money)),
+                                .filter(_ -> health.assets().size() > 1
+                                        || health.assets().getFirst().supply().minted() > 0)
+                                .map(money -> new MoneySection(names, names.amounts()).section(money, health.assets())),
                         court.flatMap(state -> new AdviceSection(state, names).section()))
                 .flatMap(Optional::stream);
     }
@@ -194,16 +204,17 @@ public final class ConsolePage {
                 section.body);
     }
 
-    private static Html banner(ConsoleSnapshot snapshot, Optional<String> problem) {
+    private static Html banner(ConsoleSnapshot snapshot, Optional<Finding> problem) {
         Html age = snapshot.readAt()
                 .map(at -> Html.of("This page shows the state of {}, which may be out of date.", at))
                 .orElse(Html.of("Nothing is known about its record yet."));
         return Html.of(
                 "<div id='banner' role='alert'>{}</div>",
-                problem.map(reason -> Html.of(
-                        "<b>The group does not answer.</b> {}<details id='problem'><summary>Reason</summary>{}</details>",
+                problem.map(finding -> Html.of(
+                        "<b>{}.</b> {}<details id='problem'><summary>Reason</summary>{}</details>",
+                        finding.kind().headline,
                         age,
-                        reason)));
+                        finding.reason())));
     }
 
     private static Html legend(ConsoleSnapshot snapshot) {

@@ -9,9 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
@@ -20,24 +17,27 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.ShareForecast;
+import org.kingcobra.console.ConsoleSnapshot.AssetState;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.console.ConsoleSnapshot.MoneyState;
-import org.kingcobra.court.CourtCommands.Lifted;
 import org.kingcobra.court.CourtCommands.ListConvictions;
 import org.kingcobra.court.CourtCommands.ListLifts;
-import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtCommands.LookUpRules;
 import org.kingcobra.court.CourtCommands.LookUpTree;
 import org.kingcobra.court.CourtCommands.StoredCitation;
 import org.kingcobra.court.CourtLimits;
-import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.CourtRules;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.mac.Asset;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
-import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.Payment;
 
 /**
  * Reads snapshots of one group, with queries only. It keeps the immutable records, so a later read fetches only new
@@ -61,52 +61,59 @@ public final class ConsoleReader {
 
     private final Client client;
     private final CourtReader court;
-    private final Map<ClientId, String> names;
+
     private final Set<ClientId> seeds;
 
     private List<Verdict> convictions = List.of();
-    private List<Lifted> lifts = List.of();
-    private final Map<ClientId, MemberRecord> nonMembers = new TreeMap<>();
     private List<Merit.Score<ClientId>> merit = List.of();
     private Instant meritDue = Instant.MIN;
 
-    /**
-     * @param names the operator's own names for keys
-     * @param seeds the keys that the operator trusts, from which merit is computed
-     */
-    public ConsoleReader(Client client, Map<ClientId, String> names, Set<ClientId> seeds) {
+    /** The seeds are the keys that the operator trusts, from which merit is computed. */
+    public ConsoleReader(Client client, Set<ClientId> seeds) {
         this.client = client;
         this.court = new CourtReader(client);
-        this.names = Map.copyOf(names);
+
         this.seeds = ImmutableSortedSet.copyOf(seeds);
     }
 
     /**
      * Reads the group, and waits for it. After a failure, the next call resumes without loss.
      *
+     * @param names the operator's own names for keys
      * @throws org.kingcobra.bft.ClientException if the group does not answer
      * @throws RefusedException if it refuses a query of a service that it has
      */
-    public ConsoleSnapshot read(Instant now) {
-        ServiceHealth health = ServiceHealth.readOverview(client::call, names, now);
+    public ConsoleSnapshot read(Map<ClientId, String> names, Instant now) {
+        ServiceHealth health = ServiceHealth.read(client::call, names, now);
         return new ConsoleSnapshot(
                 client.groupId(),
                 names,
                 Optional.of(now),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.of(client.faultRecord()),
                 health.members().map(members -> readCourt(members, now)),
                 health,
                 readChannels(health),
-                Lookups.find(client, new TotalSupply())
-                        .map(supply -> new MoneyState(
-                                supply,
-                                client.call(new RecentPayments(Optional.empty(), 0))
-                                        .payments(),
-                                hasPartialView(client),
-                                AssetPages.sample(client, supply))),
+                Optional.of(health.assets()).filter(assets -> !assets.isEmpty()).map(this::readMoney),
                 Optional.empty(),
                 readShares(client));
+    }
+
+    /** Payments have their numbers in common, whatever their assets. */
+    private MoneyState readMoney(List<AssetState> assets) {
+        List<Payment> newest = assets.stream()
+                .filter(each -> each.supply().minted() > 0)
+                .flatMap(each ->
+                        client
+                                .call(new RecentPayments(Optional.empty(), 0)
+                                        .in(each.asset().name()))
+                                .payments()
+                                .stream())
+                .sorted(Comparator.comparingLong(Payment::number).reversed())
+                .limit(LedgerQueries.PAGE_PAYMENTS)
+                .toList();
+        return new MoneyState(newest, hasPartialView(client));
     }
 
     /** The forecasts that a client may see. Among parties, only their own keys and viewers see any. */
@@ -129,9 +136,7 @@ public final class ConsoleReader {
     /** The members come before the convictions, so that the verdict of each sentence is there. */
     private CourtState readCourt(MemberSample sample, Instant now) {
         readConvictions();
-        List<Lifted> newestLifts = client.call(new ListLifts());
-        newestLifts.stream().filter(lift -> !lifts.contains(lift)).forEach(lift -> nonMembers.remove(lift.key()));
-        lifts = newestLifts;
+        CourtRules rules = client.call(new LookUpRules());
         if (!now.isBefore(meritDue)) {
             merit = readMerit(now);
             meritDue = now.plus(MERIT_AGE_MAX);
@@ -139,11 +144,12 @@ public final class ConsoleReader {
         return new CourtState(
                 sample.count(),
                 sample.records(),
-                readNonMembers(sample.records(), now),
+                Lookups.find(client, new LookUpAsset(rules.asset()))
+                        .orElseGet(() -> new Asset(rules.asset(), rules.authority(), 0, Long.MAX_VALUE)),
                 court.openCases(OPEN_CASES_MAX),
                 convictions,
                 court.decisions(DECISIONS_MAX),
-                lifts,
+                client.call(new ListLifts()),
                 client.call(new LookUpTree()).stream().limit(TREE_MAX).toList(),
                 merit);
     }
@@ -162,27 +168,9 @@ public final class ConsoleReader {
                     .forEach(fresh::add);
             pageEnd += CourtLimits.LISTED_CASES;
         }
-        fresh.forEach(verdict -> nonMembers.remove(verdict.accused()));
+
         convictions = Stream.concat(fresh.stream(), convictions.stream())
                 .limit(CONVICTIONS_MAX)
-                .toList();
-    }
-
-    /** The sample lacks convicted keys that are not members, and members with old verdicts. Each is looked up again after a verdict, a lift or its time. */
-    private List<MemberRecord> readNonMembers(List<MemberRecord> members, Instant now) {
-        Set<ClientId> accused =
-                convictions.stream().map(Verdict::accused).collect(Collectors.toCollection(TreeSet::new));
-        members.forEach(member -> accused.remove(member.key()));
-        nonMembers.keySet().retainAll(accused);
-        nonMembers
-                .values()
-                .removeIf(record -> record.integrity()
-                        .sentence()
-                        .filter(sentence -> !sentence.until().isAfter(now))
-                        .isPresent());
-        accused.forEach(key -> nonMembers.computeIfAbsent(key, absent -> client.call(new LookUpMember(key))));
-        return nonMembers.values().stream()
-                .filter(record -> record.integrity().sentence().isPresent())
                 .toList();
     }
 
@@ -211,7 +199,7 @@ public final class ConsoleReader {
     /** The channels of services and named owners come first, and among them those with an alarm. */
     private List<ChannelState> readChannels(ServiceHealth health) {
         return health.listedChannels().stream()
-                .sorted(Comparator.comparing((ChannelSummary channel) -> ServiceWarning.Owner.of(channel, names))
+                .sorted(Comparator.comparing((ChannelSummary channel) -> Finding.Owner.of(channel, health.names()))
                         .thenComparing(ChannelSummary::condition))
                 .limit(CHANNELS_MAX)
                 .flatMap(channel ->

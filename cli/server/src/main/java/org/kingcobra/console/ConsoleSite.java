@@ -9,12 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
-import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.CoinId;
 
 /**
  * The live pages of one snapshot, by their addresses. The overview shows the snapshot. Any other page takes names from it, and
- * sends at most four queries of its own, or six in a group of several assets, each with a bounded answer.
+ * sends a bounded number of queries of its own, each with a bounded answer.
  */
 public final class ConsoleSite {
     private static final Pattern NUMBERED = Pattern.compile("/(coin|payment|case)/([1-9]\\d{0,17})");
@@ -33,16 +32,16 @@ public final class ConsoleSite {
     private final Client client;
     private final ConsoleSnapshot snapshot;
     private final GroupActivity activity;
-    private final boolean isStale;
+    private final Optional<Finding> problem;
     private final KeyNames names;
     private final ConsolePage frame;
 
     /** The problem says why the snapshot is stale, if it is. */
-    public ConsoleSite(Client client, ConsoleSnapshot snapshot, GroupActivity activity, Optional<String> problem) {
+    public ConsoleSite(Client client, ConsoleSnapshot snapshot, GroupActivity activity, Optional<Finding> problem) {
         this.client = client;
         this.snapshot = snapshot;
         this.activity = activity;
-        isStale = problem.isPresent();
+        this.problem = problem;
         names = new KeyNames(snapshot, true);
         frame = ConsolePage.live(snapshot, names, problem);
     }
@@ -58,18 +57,24 @@ public final class ConsoleSite {
             return new Page(Outcome.FOUND, frame.overview(List.of(), activity.html()));
         }
         String query = Ascii.truncate(parameters.getOrDefault("q", "").strip(), SearchPage.QUERY_MAX, "");
-        if (isStale) {
-            Detail waiting = Detail.message("Waiting for the group", "This page appears as soon as the group answers.");
+        if (problem.isPresent()) {
+            Detail waiting =
+                    Detail.message(problem.get().kind().headline, problem.get().reason());
             return new Page(Outcome.UNAVAILABLE, frame.detail(waiting, query));
         }
-        Optional<Detail> found = path.equals("/search")
-                ? Optional.of(new SearchPage(client, snapshot, names).read(query))
-                : detail(path, parameters);
+        Optional<Detail> found = path.equals("/search") ? search(query) : detail(path, parameters);
         Detail absent = Detail.message(
                 "Not found",
                 "The group has no such record, no longer keeps it, or hides it from this key. Check the address, or search.");
         return new Page(
                 found.isPresent() ? Outcome.FOUND : Outcome.NOT_FOUND, frame.detail(found.orElse(absent), query));
+    }
+
+    /** A whole key leads straight to its page. */
+    private Optional<Detail> search(String query) {
+        return KEY.matcher("/key/" + query).matches()
+                ? detail("/key/" + query, Map.of())
+                : Optional.of(new SearchPage(client, snapshot, names).read(query));
     }
 
     private Optional<Detail> detail(String path, Map<String, String> parameters) {
@@ -80,8 +85,7 @@ public final class ConsoleSite {
         if (before == null || before < 0) {
             return Optional.empty();
         } else if (key.matches()) {
-            return new KeyPage(client, snapshot, names)
-                    .read(KeyNames.parse(key.group(1)), parameters.getOrDefault("asset", Asset.FIRST), before, after);
+            return new KeyPage(client, snapshot, names).read(KeyNames.parse(key.group(1)), parameters, before);
         } else if (path.equals("/assets")) {
             return new AssetPages(client, names).all(after);
         } else if (path.equals("/asset")) {
@@ -93,7 +97,12 @@ public final class ConsoleSite {
         }
         long number = Long.parseLong(numbered.group(2));
         return switch (numbered.group(1)) {
-            case "coin" -> new MoneyPages(client, names, names.amounts()).coin(new CoinId(number), before);
+            case "coin" ->
+                new MoneyPages(client, names, names.amounts())
+                        .coin(
+                                new CoinId(number),
+                                before,
+                                after.map(Longs::tryParse).orElse(0L));
             case "payment" ->
                 new MoneyPages(client, names, names.amounts())
                         .payment(number, snapshot.health().now());

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupConfig;
@@ -36,6 +35,7 @@ import org.kingcobra.mac.Supply;
  *     choose
  * @param readAt by the reader's clock; empty if the group has not answered yet
  * @param status each replica's own report
+ * @param history the only history that the reader's group.yaml accepts, if it names one
  * @param court empty if the group has no court
  * @param channels the {@value ConsoleReader#CHANNELS_MAX} that matter most; {@code health} lists more
  * @param money empty if the group has no ledger
@@ -47,6 +47,7 @@ public record ConsoleSnapshot(
         Map<ClientId, String> names,
         Optional<Instant> readAt,
         Optional<GroupStatus> status,
+        Optional<Digest> history,
         Optional<FaultRecord> replicas,
         Optional<CourtState> court,
         ServiceHealth health,
@@ -59,7 +60,7 @@ public record ConsoleSnapshot(
      *
      * @param memberCount the number of all members
      * @param members those of the {@link MemberSample}
-     * @param nonMembers the records of other keys that are under a sentence
+     * @param asset that of the bonds
      * @param openCases the oldest {@value ConsoleReader#OPEN_CASES_MAX}
      * @param convictions the newest {@value ConsoleReader#CONVICTIONS_MAX} verdicts by proof or alarm, newest first
      * @param decisions the verdicts of the newest {@value ConsoleReader#DECISIONS_MAX} cases, newest first
@@ -69,18 +70,13 @@ public record ConsoleSnapshot(
     public record CourtState(
             int memberCount,
             List<MemberRecord> members,
-            List<MemberRecord> nonMembers,
+            Asset asset,
             List<CourtCase> openCases,
             List<Verdict> convictions,
             List<Verdict> decisions,
             List<Lifted> lifts,
             List<ClientId> tree,
-            List<Merit.Score<ClientId>> merit) {
-        /** The members and the sentenced non-members. */
-        Stream<MemberRecord> records() {
-            return Stream.concat(members.stream(), nonMembers.stream());
-        }
-    }
+            List<Merit.Score<ClientId>> merit) {}
 
     /**
      * One sensor channel.
@@ -101,21 +97,18 @@ public record ConsoleSnapshot(
     }
 
     /** The ledger, with those of its newest payments that the reader may see. */
-    public record MoneyState(Supply supply, List<Payment> payments, boolean isPartial, List<AssetState> assets) {}
+    public record MoneyState(List<Payment> payments, boolean isPartial) {}
 
     /** One of the few assets that the overview lists. */
     public record AssetState(Asset asset, Supply supply) {}
 
-    /** The names in a group's file, and one for the key under which the commands of its authority run. */
-    public static Map<ClientId, String> namesOf(GroupConfig config) {
-        Map<ClientId, String> names = new TreeMap<>(Map.of(ClientId.AUTHORITY, "the authority"));
-        new TreeMap<>(config.keys().names()).forEach((name, key) -> names.putIfAbsent(key, name));
-        return names;
-    }
-
-    /** Adds the keys with which a party governs, because a replica's key folder may lack their names. A sole owner's party is empty. */
+    /**
+     * The names in a group's key folder, and one for the key under which the commands of its authority run. It adds the keys with
+     * which a party governs, because a replica's key folder may lack their names. A sole owner's party is empty.
+     */
     public static Map<ClientId, String> namesOf(GroupConfig config, String party) {
-        Map<ClientId, String> names = namesOf(config);
+        Map<ClientId, String> names = new TreeMap<>(Map.of(ClientId.AUTHORITY, "the authority"));
+        config.keys().names().forEach((name, key) -> names.putIfAbsent(key, name));
         config.chain()
                 .newest()
                 .authority()
@@ -141,41 +134,74 @@ public record ConsoleSnapshot(
      * @throws org.kingcobra.bft.ClientException if the group does not answer
      */
     public static ConsoleSnapshot read(Client client, Map<ClientId, String> names, Instant now) {
-        return new ConsoleReader(client, names, names.keySet()).read(now);
+        return new ConsoleReader(client, names.keySet()).read(names, now);
     }
 
     /** The snapshot of a group that has not answered yet. */
     public static ConsoleSnapshot unread(Digest group, Map<ClientId, String> names) {
-        return new ConsoleSnapshot(
+        return ofHealth(
                 group,
                 names,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                new ServiceHealth(
-                        Instant.EPOCH,
-                        names,
-                        Optional.empty(),
-                        List.of(),
-                        Optional.empty(),
-                        WaitingWork.NONE,
-                        List.of()),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
+                ServiceHealth.of(WaitingWork.NONE, List.of()),
                 List.of());
     }
 
-    /** Adds the replicas' own reports, from {@code Clients.status}. */
-    public ConsoleSnapshot withStatus(GroupStatus reports) {
+    /** A snapshot with only those parts that an {@link Assessment} needs. */
+    public static ConsoleSnapshot ofHealth(
+            Digest group,
+            Map<ClientId, String> names,
+            Optional<Instant> readAt,
+            Optional<FaultRecord> record,
+            ServiceHealth health,
+            List<ShareForecast> shares) {
         return new ConsoleSnapshot(
-                group, names, readAt, Optional.of(reports), replicas, court, health, channels, money, parties, shares);
+                group,
+                names,
+                readAt,
+                Optional.empty(),
+                Optional.empty(),
+                record,
+                Optional.empty(),
+                health,
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                shares);
+    }
+
+    /** Adds the replicas' own reports, from {@code Clients.status}. */
+    public ConsoleSnapshot withStatus(GroupStatus reports, Optional<Digest> wanted) {
+        return new ConsoleSnapshot(
+                group,
+                names,
+                readAt,
+                Optional.of(reports),
+                wanted,
+                replicas,
+                court,
+                health,
+                channels,
+                money,
+                parties,
+                shares);
     }
 
     /** Adds the parties. */
     public ConsoleSnapshot withParties(PartyState state) {
         return new ConsoleSnapshot(
-                group, names, readAt, status, replicas, court, health, channels, money, Optional.of(state), shares);
+                group,
+                names,
+                readAt,
+                status,
+                history,
+                replicas,
+                court,
+                health,
+                channels,
+                money,
+                Optional.of(state),
+                shares);
     }
 }

@@ -2,23 +2,28 @@ package org.kingcobra.console;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.EvidenceClass;
-import org.kingcobra.console.ServiceWarning.Kind;
-import org.kingcobra.console.ServiceWarning.Owner;
+import org.kingcobra.console.Finding.Kind;
+import org.kingcobra.console.Finding.Owner;
 import org.kingcobra.court.CourtCommands.ListSuspended;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
+import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.ChannelSummary.Condition;
+import org.kingcobra.fusion.service.FusionRequests.ChannelOverview;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.SensorRecord;
@@ -29,92 +34,118 @@ import org.kingcobra.fusion.service.SensorRecord;
  * <p>Anybody can create channels and get free keys suspended, so the work for those is limited. The {@link MemberSample} adds
  * the arbiters and the recently convicted members. No limit applies to named keys, and the channels of services and named owners have their own places in the overview. Therefore no client can hide a named owner's channel.
  */
-final class DetectionReader {
+public final class DetectionReader {
+    /**
+     * The findings, with the records that were read for them.
+     *
+     * @param channels the troubled ones first
+     * @param mayOmitKeys whether further keys may be suspended
+     */
+    public record Detections(
+            List<Finding> findings,
+            List<ChannelSensors> channels,
+            Map<ClientId, MemberRecord> keys,
+            boolean mayOmitKeys) {}
+
     /** The most sensors that are read in the channels of unknown clients. */
     private static final int OTHER_SENSORS_MAX = 16_384;
 
     static final int SUSPENDED_KEYS_MAX = 2 * CourtLimits.LISTED_MEMBERS;
 
     private final QuerySource source;
-    private final ServiceHealth overview;
+    private final Map<ClientId, String> named;
 
     /** The operator's names, and those of the sensors that a named owner has chosen. */
     private final Map<ClientId, String> names;
 
-    private final List<ServiceWarning> found = new ArrayList<>();
+    private final List<Finding> found = new ArrayList<>();
+    private final List<ChannelSensors> channels = new ArrayList<>();
+    private final Map<ClientId, MemberRecord> records = new TreeMap<>();
 
-    private DetectionReader(QuerySource source, ServiceHealth overview) {
+    DetectionReader(QuerySource source, Map<ClientId, String> named) {
         this.source = source;
-        this.overview = overview;
-        names = new TreeMap<>(overview.names());
+        this.named = named;
+        names = new TreeMap<>(named);
     }
 
-    static List<ServiceWarning> read(QuerySource source, ServiceHealth overview) {
-        DetectionReader reader = new DetectionReader(source, overview);
-        reader.readChannels();
-        overview.members().map(MemberSample::records).ifPresent(reader::readCourt);
-        return List.copyOf(reader.found);
+    Detections read(Optional<ChannelOverview> overview, Optional<MemberSample> members, Instant now) {
+        overview.map(ChannelOverview::listed).ifPresent(this::readChannels);
+        boolean mayOmitKeys = members.isPresent() && readCourt(members.get().records());
+        // An older shortage no longer says how long ids are remembered now.
+        Lookups.findIn(source, new IdempotencyService.LookUpShortWindow())
+                .flatMap(last -> last)
+                .filter(window ->
+                        window.at().plus(IdempotencyService.DEFAULT_RETENTION).isAfter(now))
+                .map(window -> "a client with little storage has forgotten request ids after "
+                        + window.age().toHours() + " hours instead of " + IdempotencyService.REMEMBERED.toDays()
+                        + " days")
+                .ifPresent(reason -> found.add(Finding.about(Kind.SHORT_ID_WINDOW, IdempotencyService.NAME, reason)));
+        return new Detections(found, channels, records, mayOmitKeys);
     }
 
     /** A healthy channel of a named key is read too, because it names the sensors that the court still holds. */
-    private void readChannels() {
+    private void readChannels(List<ChannelSummary> listed) {
         int otherSensors = 0;
-        for (ChannelSummary channel : ImmutableList.sortedCopyOf(
-                Comparator.comparing(ChannelSummary::condition), overview.listedChannels())) {
-            if (channel.condition() == Condition.HEALTHY && !overview.names().containsKey(channel.owner())) {
+        for (ChannelSummary channel :
+                ImmutableList.sortedCopyOf(Comparator.comparing(ChannelSummary::condition), listed)) {
+            if (channel.condition() == Condition.HEALTHY && !named.containsKey(channel.owner())) {
                 continue;
             }
-            Owner owner = Owner.of(channel, overview.names());
+            Owner owner = Owner.of(channel, named);
             otherSensors += owner == Owner.NAMED ? 0 : channel.sensors();
             if (owner == Owner.NAMED || otherSensors <= OTHER_SENSORS_MAX) {
                 Lookups.findIn(source, new GetSensors(channel.channel()))
                         .ifPresent(sensors -> addSensors(sensors, owner));
             } else if (channel.faults().alarmed() > 0) {
                 addSensor(
-                        Kind.ALARMED_SENSOR,
-                        channel.channel() + "/*",
-                        owner,
-                        EvidenceClass.STATISTICAL,
-                        Verdict.FALSE_READINGS);
+                        Kind.ALARMED_SENSOR, channel.channel() + "/*", owner, Optional.empty(), Verdict.FALSE_READINGS);
             }
         }
     }
 
     private void addSensors(ChannelSensors channel, Owner owner) {
+        channels.add(channel);
         for (int index = 0; index < channel.records().size(); index++) {
             SensorRecord record = channel.records().get(index);
-            String name = channel.config().channel() + "/"
-                    + channel.config().sensor(index).name();
-            if (overview.names().containsKey(channel.config().owner())
+            ChannelRules.Sensor sensor = channel.config().sensor(index);
+            String name = channel.config().channel() + "/" + sensor.name();
+            if (named.containsKey(channel.config().owner())
                     && record.counts().alarms() + record.counts().equivocations() > 0) {
-                names.putIfAbsent(channel.config().sensor(index).id(), name);
+                names.putIfAbsent(sensor.id(), name);
             }
+            BiConsumer<Kind, String> add =
+                    (kind, reason) -> addSensor(kind, name, owner, Optional.of(sensor.id()), reason);
             if (record.counts().equivocations() > 0) {
-                addSensor(Kind.EQUIVOCATING_SENSOR, name, owner, EvidenceClass.PROOF, Verdict.SENSOR_EQUIVOCATION);
+                add.accept(Kind.EQUIVOCATING_SENSOR, Verdict.SENSOR_EQUIVOCATION);
             }
             if (record.contract().isAlarmed()) {
-                addSensor(Kind.ALARMED_SENSOR, name, owner, EvidenceClass.STATISTICAL, Verdict.FALSE_READINGS);
+                add.accept(Kind.ALARMED_SENSOR, Verdict.FALSE_READINGS);
             } else if (record.isSilent()) {
-                String reason = "no usable reading in the last " + SensorRecord.SILENT_ROUNDS + " rounds";
-                found.add(ServiceWarning.about(Kind.SILENT_SENSOR, name, owner, reason));
+                add.accept(
+                        Kind.SILENT_SENSOR, "no usable reading in the last " + SensorRecord.SILENT_ROUNDS + " rounds");
             } else if (record.drift().isDrifting()) {
-                String reason = "its readings are biased in one direction";
-                found.add(ServiceWarning.about(Kind.DRIFTING_SENSOR, name, owner, reason));
+                add.accept(
+                        Kind.DRIFTING_SENSOR, "it reads too " + (record.drift().offsetMicros() > 0 ? "high" : "low"));
             }
         }
     }
 
-    private void addSensor(Kind kind, String name, Owner owner, EvidenceClass evidence, String reason) {
-        found.add(new ServiceWarning(kind, name, name, owner, Optional.of(evidence), reason));
+    private void addSensor(Kind kind, String name, Owner owner, Optional<ClientId> key, String reason) {
+        Optional<EvidenceClass> evidence = switch (kind) {
+            case EQUIVOCATING_SENSOR -> Optional.of(EvidenceClass.PROOF);
+            case ALARMED_SENSOR -> Optional.of(EvidenceClass.STATISTICAL);
+            default -> Optional.empty();
+        };
+        found.add(new Finding(kind, name, name, owner, evidence, reason, key));
     }
 
-    private void readCourt(List<MemberRecord> members) {
+    /** Returns whether further keys may be suspended. */
+    private boolean readCourt(List<MemberRecord> members) {
         List<MemberRecord> suspended = Lookups.pages(
                 source,
                 CourtLimits.LISTED_MEMBERS,
                 SUSPENDED_KEYS_MAX,
                 last -> new ListSuspended(last.map(MemberRecord::key)));
-        Map<ClientId, MemberRecord> records = new TreeMap<>();
         Iterables.concat(members, suspended).forEach(record -> records.put(record.key(), record));
         if (suspended.size() >= SUSPENDED_KEYS_MAX) {
             names.keySet().forEach(key -> records.computeIfAbsent(key, absent -> source.call(new LookUpMember(key))));
@@ -127,6 +158,7 @@ final class DetectionReader {
                             .isEmpty())
                     .forEach(offense -> addKey(Kind.ALARMED_MEMBER, record, EvidenceClass.STATISTICAL, offense));
         }
+        return suspended.size() >= SUSPENDED_KEYS_MAX;
     }
 
     private void addKey(Kind kind, MemberRecord record, EvidenceClass evidence, String offense) {
@@ -134,7 +166,13 @@ final class DetectionReader {
         Owner unnamed = record.name().isEmpty() ? Owner.OTHER : Owner.BONDED;
         Owner owner =
                 names.containsKey(key) || record.availability().attendance().isPresent() ? Owner.NAMED : unnamed;
-        found.add(new ServiceWarning(
-                kind, key.toHex(), names.getOrDefault(key, key.abbreviated()), owner, Optional.of(evidence), offense));
+        found.add(new Finding(
+                kind,
+                key.toHex(),
+                names.getOrDefault(key, key.abbreviated()),
+                owner,
+                Optional.of(evidence),
+                offense,
+                Optional.of(key)));
     }
 }

@@ -10,11 +10,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.court.Court;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Money;
 
 /**
@@ -27,14 +28,18 @@ final class KeyNames {
     private final Map<ClientId, String> trusted = new HashMap<>();
     private final Map<ClientId, String> chosen = new HashMap<>();
     private final NavigableSet<String> keys = new TreeSet<>();
+    private final Set<String> recorded;
 
     private final boolean isLive;
     private final Amounts amounts;
+    private final String bondAsset;
 
     /** Only a live page has other pages to link to. */
     KeyNames(ConsoleSnapshot snapshot, boolean isLive) {
         this.isLive = isLive;
         amounts = Amounts.of(snapshot);
+        bondAsset = snapshot.court().map(court -> court.asset().name()).orElse(Asset.FIRST);
+        snapshot.parties().ifPresent(parties -> trusted.putAll(parties.byClient()));
         snapshot.court().ifPresent(court -> trusted.put(Money.account(Court.TAG), "the court"));
         snapshot.replicas().ifPresent(record -> {
             record.replicas()
@@ -42,18 +47,19 @@ final class KeyNames {
                             each.key(),
                             "replica " + each.id() + (each.party().isEmpty() ? "" : " of " + each.party())));
         });
-        trusted.putAll(snapshot.names());
+        trusted.keySet().forEach(key -> keys.add(key.toHex()));
+        snapshot.names().forEach(trusted::putIfAbsent);
         // An operator's name, such as that of a key file, must hide neither the party nor the retirement of a convicted
         // key.
         snapshot.replicas()
                 .ifPresent(record -> record.convictions()
                         .forEach(each ->
                                 trusted.put(each.key(), record.accused(each).name())));
-        snapshot.channels().stream()
-                .filter(channel -> isTrusted(channel.sensors().config().owner()))
-                .flatMap(channel -> channel.sensors().config().rules().sensors().stream())
-                .forEach(sensor -> chosen.put(sensor.id(), sensor.name()));
-        snapshot.court().stream().flatMap(CourtState::records).forEach(record -> {
+        snapshot.health().detections().channels().stream()
+                .filter(channel -> Finding.Owner.of(channel.summary(), snapshot.names()) == Finding.Owner.NAMED)
+                .flatMap(channel -> channel.config().rules().sensors().stream())
+                .forEach(sensor -> chosen.putIfAbsent(sensor.id(), sensor.name()));
+        snapshot.health().detections().keys().values().forEach(record -> {
             keys.add(record.key().toHex());
             if (!record.name().isEmpty()) {
                 // The court names an arbiter by the digits that follow each name here anyway.
@@ -66,7 +72,19 @@ final class KeyNames {
                 .ifPresent(money -> money.payments()
                         .forEach(payment -> keys.addAll(
                                 List.of(payment.from().toHex(), payment.to().toHex()))));
-        Stream.concat(trusted.keySet().stream(), chosen.keySet().stream()).forEach(key -> keys.add(key.toHex()));
+        chosen.keySet().forEach(key -> keys.add(key.toHex()));
+        recorded = Set.copyOf(keys);
+        trusted.keySet().forEach(key -> keys.add(key.toHex()));
+    }
+
+    /** Whether the group's part of the snapshot mentions the key. */
+    boolean isRecorded(ClientId key) {
+        return key.equals(ClientId.AUTHORITY) || recorded.contains(key.toHex());
+    }
+
+    /** An amount in the court's asset. */
+    String bond(long value) {
+        return amounts.text(value, bondAsset);
     }
 
     /** Whether the operator has named the key. */
@@ -75,12 +93,7 @@ final class KeyNames {
     }
 
     Html of(ClientId key) {
-        return of(key, chosen.getOrDefault(key, ""));
-    }
-
-    /** Names a key with a further untrusted name, which is used unless the operator has named the key. */
-    Html of(ClientId key, String chosenName) {
-        return link(path(key), unlinked(key, chosenName));
+        return link(path(key), unlinked(key));
     }
 
     /** For a place within another link. */
@@ -88,7 +101,8 @@ final class KeyNames {
         return unlinked(key, chosen.getOrDefault(key, ""));
     }
 
-    private Html unlinked(ClientId key, String chosenName) {
+    /** Names a key with a further untrusted name, which is used unless the operator has named the key. */
+    Html unlinked(ClientId key, String chosenName) {
         Html name = isTrusted(key)
                 ? Html.of("<b><bdi>{}</bdi></b> ", trusted.getOrDefault(key, ""))
                 : Html.when(!chosenName.isEmpty(), "<q><bdi title='{}'>{}</bdi></q> ", chosenName, chosenName);

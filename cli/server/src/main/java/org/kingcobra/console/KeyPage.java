@@ -1,92 +1,132 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.Streams;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.admin.ClientRequests.ClientOf;
+import org.kingcobra.bft.admin.ClientRequests.PermitOf;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.mac.Asset;
-import org.kingcobra.mac.Coin;
-import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.AssetBalance;
+import org.kingcobra.mac.LedgerQueries.AssetsOf;
+import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
-import org.kingcobra.mac.LedgerQueries.HoldingsOf;
-import org.kingcobra.mac.LedgerQueries.RecentPayments;
 
-/** The page of any key: its money, its record with the court, and its cases and channels in the snapshot. */
+/** The page of any key: whether the group serves it, its money, its record with the court, and its cases and channels. */
 record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
-
-    /** The payments are those of an asset before a number, or with 0 the newest. The list of assets begins after a name. */
-    Optional<Detail> read(ClientId key, String asset, long before, Optional<String> after) {
+    /**
+     * A later key leads to its client. The payments are those before a number, or with 0 the newest.
+     *
+     * @param parameters may name an {@code asset}, a {@code channel} that the key feeds, and the asset {@code after} which the list begins
+     */
+    Optional<Detail> read(ClientId asked, Map<String, String> parameters, long before) {
+        ClientId key = client.call(new ClientOf(ClientKey.of(asked)));
+        Optional<Permit> permit = Lookups.find(client, new PermitOf(key)).flatMap(found -> found);
+        Optional<List<AssetBalance>> accounts =
+                Lookups.find(client, new AssetsOf(key, Optional.ofNullable(parameters.get("after"))));
+        List<AssetBalance> listed = accounts.orElse(List.of());
+        String asset = parameters.getOrDefault(
+                "asset", held(listed, permit.map(Permit::party).orElse("")));
         Amounts amounts = names.amounts().including(client, asset);
         if (!asset.equals(Asset.FIRST) && !amounts.known().containsKey(asset)) {
             return Optional.empty();
         }
-        List<Html> figures = new ArrayList<>();
+        Optional<Balance> balance =
+                Lookups.find(client, new BalancesOf(List.of(key)).in(asset)).map(List::getFirst);
+        Optional<MemberRecord> member = snapshot.court().map(_ -> client.call(new LookUpMember(key)));
         List<Section> sections = new ArrayList<>();
-        Optional<List<LedgerQueries.Balance>> account = Lookups.find(client, new BalancesOf(List.of(key)).in(asset));
-        account.map(balances -> balances.get(0)).ifPresent(balance -> {
-            figures.add(Html.figure(
-                    balance.isFrozen() ? "balance, frozen" : "balance", amounts.text(balance.value(), asset)));
-            if (balance.escrowed() > 0) {
-                figures.add(Html.figure("in escrow", amounts.text(balance.escrowed(), asset)));
-            }
-        });
-        if (amounts.hasSeveral()) {
-            new AssetPages(client, names).accountsOf(key, after).ifPresent(sections::add);
+        balance.ifPresent(
+                own -> sections.addAll(new AccountSections(client, names, amounts, key, asset).read(own, before)));
+        sections.addAll(others(key, member, Optional.ofNullable(parameters.get("channel"))));
+        boolean isHidden = accounts.isEmpty() && snapshot.money().isPresent();
+        if (permit.isEmpty() && listed.isEmpty() && sections.isEmpty() && !names.isRecorded(key)) {
+            String title = "The group does not know this key" + (isHidden ? ", or hides it from this console" : "");
+            return Optional.of(Detail.message(
+                    title, "There is no permit, account or record for " + key.toHex() + ". Check its digits."));
         }
-        snapshot.court().ifPresent(court -> {
-            MemberRecord member = client.call(new LookUpMember(key));
-            if (member.bond() > 0) {
-                figures.add(Html.figure("bond", Html.number(member.bond())));
-                figures.add(Html.figure("bond in warranties", Html.number(member.staked())));
-            }
-            sections.add(new MemberSection(court, names, snapshot.health().now()).sectionOf(member));
-            new CaseSection(court, names).sectionOf(key).ifPresent(sections::add);
-        });
-        new VerdictSection(snapshot, names, true).sectionOf(key).ifPresent(sections::add);
-        new SensorSection(snapshot.health(), names)
-                .sectionOf(key, snapshot.channels())
-                .ifPresent(sections::add);
-        if (account.isPresent()) {
-            sections.add(payments(key, asset, amounts, before));
-            sections.add(coins(key, asset, amounts));
-        } else if (snapshot.money().isPresent()) {
-            figures.add(Html.figure("balance", "private"));
+        if (amounts.hasSeveral() && !listed.isEmpty()) {
+            sections.addFirst(new AssetPages(client, names).accountsOf(key, listed));
         }
-        return Optional.of(new Detail(
-                names.text(key),
-                Html.of(
-                        "{}<div class='figures'>{}</div>",
-                        Html.heading("Key", names.unlinked(key), Html.code(key)),
-                        figures.stream()),
-                sections));
+        Html figures = Html.of(
+                "{}{}{}",
+                balance.map(own -> Html.figure(
+                                own.isFrozen() ? "balance, frozen" : "balance", amounts.text(own.value(), asset)))
+                        .orElse(isHidden ? Html.figure("balance", "private") : Html.EMPTY),
+                balance.filter(own -> own.escrowed() > 0)
+                        .map(own -> Html.figure("in escrow", amounts.text(own.escrowed(), asset))),
+                member.filter(record -> record.bond() > 0)
+                        .map(record -> Html.of(
+                                "{}{}",
+                                Html.figure("bond", names.bond(record.bond())),
+                                Html.figure("bond in warranties", names.bond(record.staked())))));
+        Html head = Html.of(
+                "{}{}<div class='figures'>{}</div>",
+                Html.heading(
+                        permit.map(own -> Html.words(own.role()) + (own.party().isEmpty() ? "" : " of " + own.party()))
+                                .orElse("Key"),
+                        names.unlinked(key),
+                        Html.code(key),
+                        permit.filter(own -> own.replacements() > 0)
+                                .map(own -> Html.of("now signs with {}", Html.code(own.key())))),
+                notices(permit, listed).map(text -> Html.of("<p class='warning'><b>{}</b></p>", text)),
+                figures);
+        return Optional.of(new Detail(names.text(key), head, sections));
     }
 
-    private Section payments(ClientId key, String asset, Amounts amounts, long before) {
-        LedgerQueries.PaymentPage page = client.call(new RecentPayments(Optional.of(key), before).in(asset));
-        return new Section(
-                "payments",
-                amounts.hasSeveral() ? "Payments in " + asset : "Payments",
-                "Newest first. The ledger keeps payments for a limited time.",
-                Html.of(
-                        "{}{}",
-                        new MoneySection(names, amounts).payments(page.payments(), Optional.of(key)),
-                        Html.pager(
-                                AssetPages.path(key, asset), before, page.next().orElse(0L))));
+    /** Any party can send its own assets to anybody, so those of the group and of the holder's party come first. */
+    private static String held(List<AssetBalance> accounts, String party) {
+        return accounts.stream()
+                .min(Comparator.comparing((AssetBalance each) ->
+                                each.balance().value() == 0 && each.balance().escrowed() == 0)
+                        .thenComparing(each -> !List.of("", party)
+                                .contains(AssetPages.partyOf(each.asset().name()))))
+                .map(each -> each.asset().name())
+                .orElse(Asset.FIRST);
     }
 
-    private Section coins(ClientId key, String asset, Amounts amounts) {
-        List<Coin> coins = client.call(new HoldingsOf(key).in(asset));
-        return new Section(
-                "coins",
-                "Coins",
-                "The coins that it can spend.",
-                coins.isEmpty()
-                        ? Html.none("It has no free coin.")
-                        : new MoneyPages(client, names, amounts).chips(coins, asset, 0));
+    /** All that keeps the client from spending. */
+    private Stream<String> notices(Optional<Permit> permit, List<AssetBalance> accounts) {
+        return Streams.concat(
+                permit
+                        .map(Permit::state)
+                        .filter(state -> state != Permit.State.PERMITTED && state != Permit.State.UNLISTED)
+                        .map(state -> "This client is " + (state == Permit.State.BANNED ? "banned" : "revoked")
+                                + ", so it cannot spend.")
+                        .stream(),
+                snapshot.parties().stream()
+                        .flatMap(parties -> parties.usage().stream())
+                        .filter(party ->
+                                party.isSuspended() && permit.map(Permit::party).equals(Optional.of(party.party())))
+                        .map(party -> "Its party " + party.party() + " is suspended, so it cannot spend."),
+                accounts.stream()
+                        .filter(each -> each.balance().isFrozen())
+                        .map(each -> "Its account in " + each.asset().name() + " is frozen."));
+    }
+
+    private List<Section> others(ClientId key, Optional<MemberRecord> member, Optional<String> channel) {
+        Optional<CourtState> court = snapshot.court();
+        SensorSection sensors = new SensorSection(snapshot.health(), names);
+        return Stream.of(
+                        new SensorErrors(client, names)
+                                .sectionOf(key, channel.map(List::of).orElseGet(() -> sensors.fedBy(key))),
+                        court.flatMap(state -> member.flatMap(new MemberSection(
+                                state, names, snapshot.health().now())::sectionOf)),
+                        court.flatMap(state -> new CaseSection(state, names).sectionOf(key)),
+                        new VerdictSection(snapshot, names, true).sectionOf(key),
+                        sensors.sectionOf(key))
+                .flatMap(Optional::stream)
+                .toList();
     }
 }

@@ -40,8 +40,8 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                 tables);
     }
 
-    /** The record of one key, which need not be a member. */
-    Section sectionOf(MemberRecord member) {
+    /** The record of one key, which need not be a member. It is empty if the court has nothing on a stranger. */
+    Optional<Section> sectionOf(MemberRecord member) {
         MemberRecord.TrackRecord track = member.track();
         boolean isArbiter = member.availability().attendance().isPresent();
         boolean isMember = isArbiter || !member.name().isEmpty();
@@ -64,11 +64,14 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
         member.notes()
                 .forEach(note ->
                         facts.add(Html.fact("Note", Html.of("<bdi>{}</bdi>", Statuses.render(note.observed())))));
-        return new Section(
-                "record",
-                "Record",
-                "Availability, a note and a score below its alarm accuse nobody.",
-                Html.of("<dl class='card'>{}</dl>", facts.stream()));
+        boolean isBlank = !isMember && isClean(member) && member.notes().isEmpty();
+        return isBlank
+                ? Optional.empty()
+                : Optional.of(new Section(
+                        "record",
+                        "Court",
+                        "Availability, a note and a score below its alarm accuse nobody.",
+                        Html.of("<dl class='card'>{}</dl>", facts.stream())));
     }
 
     /** Proof comes before statistics, and a high score before a low one. */
@@ -121,6 +124,12 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                 Html.when(member.availability().attendance().isPresent(), " <span class='badge'>arbiter</span>"));
     }
 
+    private static boolean isClean(MemberRecord member) {
+        return member.integrity().sentence().isEmpty()
+                && member.integrity().scores().isEmpty()
+                && member.track().namedFor().isEmpty();
+    }
+
     private Html integrity(MemberRecord member) {
         Optional<Html> sentence = member.integrity()
                 .sentence()
@@ -130,7 +139,7 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                         names.link(CasePage.path(each.verdict()), Html.of("<bdi>{}</bdi>", each.offense())),
                         each.until()));
         List<MemberRecord.Score> scores = member.integrity().scores();
-        if (sentence.isEmpty() && scores.isEmpty() && member.track().namedFor().isEmpty()) {
+        if (isClean(member)) {
             return Html.of("<span class='dim'>nothing on record</span>");
         }
         return Html.of(
@@ -177,10 +186,10 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                                         Html.count(attendance.missedPanels(), "panel")))));
     }
 
-    private static Html bond(MemberRecord member) {
+    private Html bond(MemberRecord member) {
         return Html.of(
                 "{}{}",
-                Html.number(member.bond()),
+                names.bond(member.bond()),
                 member.leavesAt()
                         .map(at -> Html.of("<small>leaves on {}</small>", LocalDate.ofInstant(at, ZoneOffset.UTC)))
                         .orElse(Html.when(member.standing() == Standing.UNBONDED, "<small>too low to sell</small>")));

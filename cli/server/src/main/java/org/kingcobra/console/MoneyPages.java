@@ -2,8 +2,11 @@ package org.kingcobra.console;
 
 import com.google.common.collect.Streams;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
@@ -11,8 +14,10 @@ import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
@@ -22,6 +27,7 @@ import org.kingcobra.mac.Trail;
 /** The pages of a payment and of a coin. */
 record MoneyPages(Client client, KeyNames names, Amounts amounts) {
     private static final int HOPS_SHOWN = 12;
+    private static final int PAGES_SEARCHED = 4;
 
     Optional<Detail> payment(long number, Instant now) {
         return Lookups.find(client, new PaymentOf(number).in(Asset.ANY))
@@ -100,22 +106,76 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
                                 coin.id())));
     }
 
-    /** The trail begins at a payment, or with 0 at the newest. A reaped coin has no newest payment. */
-    Optional<Detail> coin(CoinId coin, long fromPayment) {
+    /** The trail begins at a payment, or with 0 at the newest. A reaped coin has no newest payment. The search for its successors begins after a payment. */
+    Optional<Detail> coin(CoinId coin, long fromPayment, long after) {
         Optional<Trail> hops = Lookups.find(client, new TrailOf(coin, fromPayment).in(Asset.ANY));
         Optional<CoinState> state =
                 Lookups.find(client, new HoldersOf(List.of(coin)).in(Asset.ANY)).map(states -> states.get(0));
-        MoneyPages pages = including(state.flatMap(CoinState::asset)
+        Optional<String> asset = state.flatMap(CoinState::asset)
                 .or(() -> hops.flatMap(page -> page.hops().stream().findFirst())
-                        .map(hop -> hop.payment().asset()))
-                .orElse(Asset.FIRST));
+                        .map(hop -> hop.payment().asset()));
+        MoneyPages pages = including(asset.orElse(Asset.FIRST));
+        // The ledger forgets the asset of a reaped coin.
+        Optional<Section> successors = state.filter(found -> found.holder().isEmpty())
+                .map(_ -> pages.successors(
+                        coin,
+                        asset.map(Set::of).orElse(amounts.known().keySet()),
+                        fromPayment,
+                        Math.max(after, fromPayment)));
         Optional<Section> trail = hops.map(page -> pages.trail(page, fromPayment));
         return state.map(found -> pages.head(coin, found))
                 .or(() -> trail.map(
                         earlier -> Html.heading("Coin " + coin.serial(), Html.of("Its present holder is private"))))
                 .filter(head -> fromPayment == 0 || trail.isPresent())
-                .map(head ->
-                        new Detail("Coin " + coin.serial(), head, trail.stream().toList()));
+                .map(head -> new Detail(
+                        "Coin " + coin.serial(),
+                        head,
+                        Stream.concat(successors.stream(), trail.stream()).toList()));
+    }
+
+    /** The ledger has no index from a coin to the payment that used it up, so this searches a few pages of each asset. */
+    private Section successors(CoinId coin, Set<String> assets, long fromPayment, long after) {
+        List<Long> unsearched = new ArrayList<>();
+        for (String asset : assets) {
+            Optional<Long> cursor = Optional.of(after);
+            for (int pages = 0; pages < PAGES_SEARCHED && cursor.isPresent(); pages++) {
+                HopPage page = client.call(new HopsAfter(cursor.get()).in(asset));
+                for (Hop hop : page.hops()) {
+                    if (hop.receiverOf(coin).isEmpty()
+                            && hop.sources().stream()
+                                    .anyMatch(source -> source.coin().serial() == coin.serial())) {
+                        long number = hop.payment().number();
+                        List<Coin> made = Stream.concat(hop.paid().stream(), hop.change().stream())
+                                .toList();
+                        Html payment = names.link("/payment/" + number, "#" + number);
+                        return new Section(
+                                "successors",
+                                "Successors",
+                                "The payment that used it up, and the coins that it made.",
+                                Html.of(
+                                        "<p class='lead'>{}: {}</p>{}",
+                                        payment,
+                                        describe(hop.payment()),
+                                        chips(made, asset, number)));
+                    }
+                }
+                cursor = page.next();
+            }
+            cursor.ifPresent(unsearched::add);
+        }
+        return new Section(
+                "successors",
+                "Successors",
+                "",
+                unsearched.stream()
+                        .min(Comparator.naturalOrder())
+                        .map(next -> Html.of(
+                                "<p class='pager'><a href='/coin/{}?before={}&amp;after={}'>Search after payment {}</a></p>",
+                                coin.serial(),
+                                fromPayment,
+                                next,
+                                next))
+                        .orElse(Html.none("The payment that used it up is private, or has left the ledger's state.")));
     }
 
     private Html head(CoinId coin, CoinState state) {

@@ -1,6 +1,7 @@
 package org.kingcobra.console;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
@@ -8,10 +9,12 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.PartyUsage;
 
 /** The parties of a group. Their use and their proposals are empty unless the reader has a party's own key. */
-public record PartyState(Authority authority, List<PartyUsage> usage, List<OpenProposal> proposals) {
+public record PartyState(
+        Authority authority, Map<ClientId, String> byClient, List<PartyUsage> usage, List<OpenProposal> proposals) {
     /** A proposal in words. */
     public record OpenProposal(Proposal proposal, String text) {}
 
@@ -27,6 +30,7 @@ public record PartyState(Authority authority, List<PartyUsage> usage, List<OpenP
         List<Proposal> proposals = usage.isEmpty() ? List.of() : group.proposals();
         return new PartyState(
                 authority,
+                ConsoleSnapshot.byClient(client::call, authority.parties()),
                 usage,
                 proposals.stream().map(each -> describe(each, describer)).toList());
     }

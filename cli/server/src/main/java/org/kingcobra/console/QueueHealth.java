@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.console.ServiceWarning.Kind;
-import org.kingcobra.console.ServiceWarning.Owner;
+import org.kingcobra.console.Finding.Kind;
+import org.kingcobra.console.Finding.Owner;
 import org.kingcobra.market.MessagingCommands.QueueBacklog;
 
 /**
@@ -27,10 +27,10 @@ public record QueueHealth(QueueBacklog backlog, Owner owner, Optional<Duration> 
     }
 
     /** It is present if the queue has a dead letter or an old item. */
-    public Optional<ServiceWarning> warning() {
+    public Optional<Finding> warning() {
         boolean isLate = age.filter(waited -> waited.compareTo(AGE_MAX) >= 0).isPresent();
         return isLate || backlog.deadLetters() > 0
-                ? Optional.of(ServiceWarning.about(Kind.QUEUE_BACKLOG, backlog.queue(), owner, contents()))
+                ? Optional.of(Finding.about(Kind.QUEUE_BACKLOG, backlog.queue(), owner, contents()))
                 : Optional.empty();
     }
 

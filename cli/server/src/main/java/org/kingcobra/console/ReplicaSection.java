@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
@@ -36,14 +35,7 @@ final class ReplicaSection {
                 "Replicas",
                 lead(),
                 Html.of(
-                        "{}{}<div class='replicas' id='replica-list'>{}</div>{}",
-                        record.flatMap(FaultRecord::advice).map(text -> Html.of("<p class='todo'>{}</p>", text)),
-                        status.stream()
-                                .flatMap(reports -> reports.openBreakers().stream())
-                                .map(breaker -> Html.of(
-                                        "<p class='todo'>A circuit breaker has stopped the handler {}. To lift it, {}.</p>",
-                                        breaker.describe(),
-                                        breaker.remedy())),
+                        "<div class='replicas' id='replica-list'>{}</div>{}",
                         keys.entrySet().stream().map(each -> card(each.getKey(), each.getValue())),
                         activity));
     }
@@ -88,30 +80,22 @@ final class ReplicaSection {
         return one.sequence() == other.sequence() && one.chainHead().equals(other.chainHead());
     }
 
-    /** How many more faults the group tolerates. A voter counts against f if it is convicted or not ready. */
-    Html health() {
-        List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
-        long absent = replicaStatuses()
-                .filter(replicaId -> replicaId.votes() && !replicaId.isReady() && !convicted.contains(replicaId.id()))
-                .count();
-        return size().map(size -> {
-                    long left = size.f() - convicted.size() - absent;
-                    String voters = Stream.of(
-                                    Html.count(size.n(), "voter"),
-                                    convicted.isEmpty() ? "" : convicted.size() + " convicted",
-                                    absent == 0 ? "" : absent + " not ready",
-                                    left == size.f() && status.isPresent() ? "all claim to be ready" : "")
-                            .filter(part -> !part.isEmpty())
-                            .collect(Collectors.joining(", "));
-                    return Html.of(
-                            "<a href='#replicas' id='tolerance' class='health {}'>{}: {}</a>",
-                            left == size.f() ? "good" : left < 0 ? "bad" : "warn",
-                            voters,
-                            left < 0
-                                    ? "more faults than the group tolerates"
-                                    : (left == 0 ? "no further fault" : Html.count(left, "more fault")) + " tolerated");
-                })
-                .orElse(Html.EMPTY);
+    /** How many more faults the group tolerates. It is green only if both the reports and the record are known. */
+    Html tolerance(Assessment assessment) {
+        return Html.of("{}", status.map(reports -> {
+            long left = assessment.faultsStillTolerated().orElseThrow();
+            long ready = reports.replicas().stream()
+                    .filter(each -> each.votes() && each.isReady())
+                    .count();
+            return Html.of(
+                    "<a href='#replicas' id='tolerance' class='health {}'>{} of {} claim to be ready: {}</a>",
+                    left < 0 ? "bad" : left < reports.size().f() ? "warn" : record.isPresent() ? "good" : "",
+                    ready,
+                    Html.count(reports.size().n(), "voter"),
+                    left < 0
+                            ? "more faults than the group tolerates"
+                            : (left == 0 ? "no further fault" : Html.count(left, "more fault")) + " tolerated");
+        }));
     }
 
     private Html card(int id, ClientId key) {

@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Streams;
 import java.util.List;
 import java.util.Locale;
@@ -8,9 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
@@ -96,15 +95,19 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
         };
     }
 
-    /** Only a full name finds an asset, so that similar names cannot hide it. */
+    /** Only a full name finds an asset, so that similar names cannot hide it. The overview's assets need no party's prefix. */
     private Stream<Html> asset(String name) {
-        return names.amounts().hasSeveral()
-                ? Lookups.find(client, new LookUpAsset(name)).stream()
-                        .map(asset -> hit(
-                                "asset",
-                                AssetPages.path(name),
-                                Html.of("<b>{}</b> of {}", name, names.unlinked(asset.issuer()))))
-                : Stream.empty();
+        Stream<String> listed = names.amounts().known().keySet().stream()
+                .filter(each -> Ascii.equalsIgnoreCase(each, name)
+                        || Ascii.equalsIgnoreCase(each, AssetPages.partyOf(each) + ":" + name));
+        return Stream.concat(Stream.of(name, Ascii.toUpperCase(name)), listed.sorted())
+                .filter(_ -> names.amounts().hasSeveral())
+                .distinct()
+                .flatMap(each -> Lookups.find(client, new LookUpAsset(each)).stream())
+                .map(asset -> hit(
+                        "asset",
+                        AssetPages.path(asset.name()),
+                        Html.of("<b>{}</b> of {}", asset.name(), names.unlinked(asset.issuer()))));
     }
 
     private Html charge(String state, String offense, ClientId accused) {
@@ -112,9 +115,7 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
     }
 
     private Stream<Html> keys(String text, boolean isTrusted) {
-        return (text.matches("\\p{XDigit}{64}")
-                        ? Stream.of(client.call(new ClientOf(ClientKey.of(KeyNames.parse(text)))))
-                        : names.matching(text))
+        return names.matching(text)
                 .filter(key -> names.isTrusted(key) == isTrusted)
                 .map(key -> hit("key", KeyNames.path(key), names.unlinked(key)));
     }

@@ -1,13 +1,12 @@
 package org.kingcobra.console;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Lists;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
@@ -18,6 +17,7 @@ import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.ContractScore;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.SensorRecord;
 
 /** The sensor channels: the agreed value, its last rounds, and each sensor's score. */
@@ -52,15 +52,19 @@ record SensorSection(ServiceHealth health, KeyNames names) {
                                 table(all))));
     }
 
-    /** The channels that a key owns, and the charted ones in which it is a sensor or a bridge. */
-    Optional<Section> sectionOf(ClientId key, List<ChannelState> charted) {
-        List<String> fed = charted.stream()
-                .map(channel -> channel.sensors().config())
+    /** The channels of the overview in which a key is a sensor or a bridge, the troubled ones first. */
+    List<String> fedBy(ClientId key) {
+        return health.detections().channels().stream()
+                .map(ChannelSensors::config)
                 .filter(config -> config.rules().sensors().stream()
                         .anyMatch(sensor ->
                                 sensor.key().equals(key) || sensor.id().equals(key)))
                 .map(FusionConfig::channel)
                 .toList();
+    }
+
+    Optional<Section> sectionOf(ClientId key) {
+        List<String> fed = fedBy(key);
         return health.channels()
                 .map(all -> all.listed().stream()
                         .filter(channel -> channel.owner().equals(key) || fed.contains(channel.channel()))
@@ -69,7 +73,7 @@ record SensorSection(ServiceHealth health, KeyNames names) {
                 .map(own -> new Section(
                         "channels",
                         "Channels",
-                        "The channels of the overview that this key owns, and those in its charts that it feeds.",
+                        "The channels of the overview that this key owns or feeds.",
                         table(own)));
     }
 
@@ -123,17 +127,9 @@ record SensorSection(ServiceHealth health, KeyNames names) {
     Html sensors(ChannelState channel, int shown, int most) {
         FusionConfig config = channel.sensors().config();
         List<SensorRecord> records = channel.sensors().records();
-        List<Html> worstFirst = IntStream.range(0, records.size())
-                .boxed()
-                .sorted(Comparator.<Integer, Boolean>comparing(
-                                index -> !records.get(index).contract().isAlarmed())
-                        .thenComparingInt(
-                                index -> -records.get(index).contract().score()))
+        List<Html> worstFirst = worstFirst(channel)
                 .limit(most)
-                .map(index -> sensor(
-                        config.sensor(index),
-                        records.get(index),
-                        channel.sensors().excluded().contains(index)))
+                .map(index -> new Row(channel.sensors(), index, names).html())
                 .toList();
         return Html.of(
                 "{}{}{}",
@@ -148,18 +144,46 @@ record SensorSection(ServiceHealth health, KeyNames names) {
                 Html.when(records.size() > most, "<small>These are the {} highest scores.</small>", most));
     }
 
-    private Html sensor(Sensor sensor, SensorRecord record, boolean isExcluded) {
-        SensorRecord.Counts counts = record.counts();
-        return Html.of(
-                "<li><span>{}{}{}{}</span>{}<small>missed {} of {}{}</small></li>",
-                names.of(sensor.id(), sensor.name()),
-                Html.when(counts.equivocations() > 0, " <span class='badge kind proof'>signed twice</span>"),
-                Html.when(record.contract().isAlarmed(), " <span class='badge kind statistics'>alarm</span>"),
-                Html.when(isExcluded, " <span class='badge'>excluded</span>"),
-                Html.bar("statistics", record.contract().score(), ContractScore.TEST.alarmScore()),
-                Html.number(counts.broken()),
-                Html.number(counts.compared()),
-                Html.when(counts.omitted() > 0, ", silent in {}", Html.number(counts.omitted())));
+    /** The indexes of a channel's sensors. */
+    static Stream<Integer> worstFirst(ChannelState channel) {
+        List<SensorRecord> records = channel.sensors().records();
+        Comparator<SensorRecord> order = Comparator.comparing(
+                        (SensorRecord each) -> each.contract().isAlarmed())
+                .thenComparing(each -> each.isSilent() || each.drift().isDrifting())
+                .thenComparingInt(each -> each.contract().score());
+        return IntStream.range(0, records.size()).boxed().sorted(Comparator.comparing(records::get, order.reversed()));
+    }
+
+    /** One sensor of a channel. */
+    record Row(ChannelSensors channel, int index, KeyNames names) {
+        Html title() {
+            Sensor sensor = channel.config().sensor(index);
+            SensorRecord record = channel.records().get(index);
+            return Html.of(
+                    "{}{}{}{}{}{}",
+                    names.link(
+                            KeyNames.path(sensor.id()) + "?channel="
+                                    + channel.config().channel(),
+                            names.unlinked(sensor.id(), sensor.name())),
+                    Html.when(
+                            record.counts().equivocations() > 0, " <span class='badge kind proof'>signed twice</span>"),
+                    Html.when(record.contract().isAlarmed(), " <span class='badge kind statistics'>alarm</span>"),
+                    Html.when(record.isSilent(), " <span class='badge attention'>silent</span>"),
+                    Html.when(record.drift().isDrifting(), " <span class='badge attention'>drifting</span>"),
+                    Html.when(channel.excluded().contains(index), " <span class='badge'>excluded</span>"));
+        }
+
+        Html html() {
+            SensorRecord record = channel.records().get(index);
+            SensorRecord.Counts counts = record.counts();
+            return Html.of(
+                    "<li><span>{}</span>{}<small>missed {} of {}{}</small></li>",
+                    title(),
+                    Html.bar("statistics", record.contract().score(), ContractScore.TEST.alarmScore()),
+                    Html.number(counts.broken()),
+                    Html.count(counts.compared(), "round"),
+                    Html.when(counts.omitted() > 0, ", silent in {}", Html.number(counts.omitted())));
+        }
     }
 
     /** The newest result with its age, and the chart. */
@@ -183,7 +207,11 @@ record SensorSection(ServiceHealth health, KeyNames names) {
                         "<b>no value</b><small>{}: {}</small>",
                         age,
                         Html.words(last.result().outcome()));
-        return Html.of("<p class='value'>{}</p>{}", value, chart(channel.rounds(), rules));
+        List<TimeChart.Point> points = channel.rounds().stream()
+                .flatMap(round -> round.value().stream()
+                        .map(each -> new TimeChart.Point(round.time(), each.lower(), each.estimate(), each.upper())))
+                .toList();
+        return Html.of("<p class='value'>{}</p>{}", value, chart("Value and bounds", points, rules));
     }
 
     static String bounds(FusionResult.Fused fused, ChannelRules.Unit unit) {
@@ -192,22 +220,13 @@ record SensorSection(ServiceHealth health, KeyNames names) {
     }
 
     /** The line breaks where the channel has missed three rounds. An owner may close rounds in any order. */
-    private static Html chart(List<ClosedRound> rounds, ChannelRules rules) {
-        ChannelRules.Unit unit = rules.unit();
-        List<TimeChart.Point> points = new ArrayList<>();
-        for (ClosedRound round : Lists.reverse(rounds)) {
-            if (round.result() instanceof FusionResult.Fused fused) {
-                points.add(new TimeChart.Point(
-                        round.time(),
-                        unit.decimal(fused.bounds().lo()),
-                        unit.decimal(fused.estimate().value()),
-                        unit.decimal(fused.bounds().hi())));
-            }
-        }
-        points.sort(Comparator.comparing(TimeChart.Point::at));
+    static Html chart(String label, List<TimeChart.Point> points, ChannelRules rules) {
         return TimeChart.of(
-                "Value and bounds" + (unit.name().isEmpty() ? "" : " in " + unit.name()),
-                points,
+                label
+                        + (rules.unit().name().isEmpty()
+                                ? ""
+                                : " in " + rules.unit().name()),
+                ImmutableList.sortedCopyOf(Comparator.comparing(TimeChart.Point::at), points.reversed()),
                 rules.closeRule().hasPeriod()
                         ? rules.closeRule().period().multipliedBy(ChannelSummary.MISSED_ROUNDS)
                         : ChronoUnit.YEARS.getDuration());

@@ -9,7 +9,6 @@ import com.google.common.collect.Streams;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.console.ServiceWarning.Kind;
-import org.kingcobra.console.ServiceWarning.Owner;
+import org.kingcobra.console.ConsoleSnapshot.AssetState;
+import org.kingcobra.console.DetectionReader.Detections;
+import org.kingcobra.console.Finding.Kind;
+import org.kingcobra.console.Finding.Owner;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.ChannelSummary.Condition;
@@ -32,13 +33,15 @@ import org.kingcobra.market.MarketCommands.TypeSupply;
 import org.kingcobra.market.MarketLimits;
 
 /**
- * The one rule for the warnings of the console, a replica's metrics and {@code kingcobra status}, with the facts that it needs.
+ * The findings in the services, with the facts that they need. They are part of the {@link Assessment}, and each replica reports
+ * them as metrics.
  *
  * @param names the operator's names for keys
  * @param channels those that most need attention; empty if the group has no fusion service
  * @param types the first {@value #TYPES_MAX}, by number
  * @param members empty if the group has no court
- * @param detections the warnings on single sensors, and on keys that the court has detected
+ * @param assets a sample; empty if the group has no ledger
+ * @param detections the sensors and keys that fusion and the court have detected
  */
 public record ServiceHealth(
         Instant now,
@@ -47,7 +50,8 @@ public record ServiceHealth(
         List<TypeSupply> types,
         Optional<MemberSample> members,
         WaitingWork waiting,
-        List<ServiceWarning> detections) {
+        List<AssetState> assets,
+        Detections detections) {
     /** A client can define any number of types, so only this many are read. */
     static final int TYPES_MAX = 4 * MarketLimits.LISTED_TYPES;
 
@@ -68,29 +72,27 @@ public record ServiceHealth(
      * @throws org.kingcobra.bft.ClientException if the group does not answer
      */
     public static ServiceHealth read(QuerySource source, Map<ClientId, String> names, Instant now) {
-        ServiceHealth overview = readOverview(source, names, now);
-        return new ServiceHealth(
-                now,
-                names,
-                overview.channels,
-                overview.types,
-                overview.members,
-                overview.waiting,
-                DetectionReader.read(source, overview));
-    }
-
-    /** Leaves out the detections, which have their own sections in the console. */
-    static ServiceHealth readOverview(QuerySource source, Map<ClientId, String> names, Instant now) {
         List<TypeSupply> types = Lookups.pages(
                 source, MarketLimits.LISTED_TYPES, TYPES_MAX, last -> new ListTypes(last.map(TypeSupply::type)));
+        Optional<ChannelOverview> channels = readChannels(source, names);
+        Optional<MemberSample> members = MemberSample.read(source, names.keySet(), types);
+        Detections detections = new DetectionReader(source, names).read(channels, members, now);
         return new ServiceHealth(
                 now,
                 names,
-                readChannels(source, names),
+                channels,
                 types,
-                MemberSample.read(source, names.keySet(), types),
+                members,
                 WaitingWork.read(source, names, now),
-                List.of());
+                AssetPages.sample(source),
+                detections);
+    }
+
+    /** The health of services that nobody has read, apart from these parts. */
+    public static ServiceHealth of(WaitingWork waiting, List<Finding> findings) {
+        Detections detections = new Detections(findings, List.of(), Map.of(), /* mayOmitKeys= */ false);
+        return new ServiceHealth(
+                Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), waiting, List.of(), detections);
     }
 
     private static Optional<ChannelOverview> readChannels(QuerySource source, Map<ClientId, String> names) {
@@ -132,11 +134,17 @@ public record ServiceHealth(
     }
 
     /** All warnings. Those on the subjects of named owners come first. */
-    public List<ServiceWarning> warnings() {
+    public List<Finding> warnings() {
         Predicate<ClientId> maySell =
                 key -> members.map(sample -> sample.sellers().contains(key)).orElse(true);
         return Streams.concat(
-                        detections.stream(),
+                        detections.findings().stream(),
+                        assets.stream()
+                                .filter(each -> !each.supply().isConserved())
+                                .map(each -> Finding.about(
+                                        Kind.UNBALANCED_ASSET,
+                                        each.asset().name(),
+                                        each.supply().toString())),
                         waiting.warnings(now),
                         listedChannels().stream().filter(this::isStale).map(this::stale),
                         listedChannels().stream()
@@ -150,67 +158,50 @@ public record ServiceHealth(
                                 .flatMap(member -> member.availability().attendance().stream()
                                         .filter(attendance -> attendance.isSilent(now))
                                         .map(attendance -> silent(member.key(), attendance))))
-                .sorted(Comparator.comparing(ServiceWarning::owner).thenComparing(ServiceWarning::name))
+                .sorted(Comparator.comparing(Finding::owner).thenComparing(Finding::name))
                 .toList();
     }
 
-    /** The warnings that deserve an alert. Each new group has a roll of arbiters, which need not run until somebody uses the court. */
-    public List<ServiceWarning> alerts() {
-        boolean isCourtUnused = members.isPresent()
+    /** The warnings that deserve an alert. */
+    public List<Finding> alerts() {
+        return warnings().stream()
+                .filter(warning -> !isExpected(warning.kind()))
+                .toList();
+    }
+
+    /** Each new group has a roll of arbiters, which need not run until somebody uses the court. */
+    boolean isExpected(Kind kind) {
+        return kind == Kind.SILENT_ARBITER
+                && members.isPresent()
                 && memberRecords().stream()
                         .allMatch(member -> member.availability()
                                 .attendance()
                                 .filter(attendance -> attendance.lastSeen().isEmpty() && attendance.missedPanels() == 0)
                                 .isPresent());
-        return warnings().stream()
-                .filter(warning -> !isCourtUnused || warning.kind() != Kind.SILENT_ARBITER)
-                .toList();
     }
 
-    /** The warnings of each kind that has some. */
-    public Map<Kind, List<ServiceWarning>> warningsByKind() {
-        return warnings().stream()
-                .collect(Collectors.groupingBy(
-                        ServiceWarning::kind, () -> new EnumMap<>(Kind.class), Collectors.toList()));
-    }
-
-    /** Says how many subjects of a kind have a warning. */
-    public String headline(Kind kind, int count) {
-        long arbiters = memberRecords().stream()
-                .filter(member -> member.availability().attendance().isPresent())
-                .count();
-        String are = count == 1 ? " is" : " are";
-        String servicesHave = Html.count(count, "service") + (count == 1 ? " has" : " have");
-        String of = Html.number(count) + " of ";
+    /** The number in a kind's headline. */
+    String count(Kind kind, int count) {
         boolean mayOmit = switch (kind) {
             case TYPE_WITHOUT_SELLERS -> types.size() >= TYPES_MAX;
             case QUEUE_BACKLOG -> waiting.queues().size() >= MarketLimits.LISTED_QUEUES;
+            case SUSPENDED_KEY -> detections.mayOmitKeys();
             default -> FUSION_KINDS.contains(kind) && mayOmitChannels();
         };
-        String atLeast = mayOmit ? "At least " : "";
-        return atLeast
+        Stream<MemberRecord> arbiters = memberRecords().stream()
+                .filter(member -> member.availability().attendance().isPresent());
+        return (mayOmit ? "At least " : "")
+                + Html.number(count)
                 + switch (kind) {
-                    case FAILING_HANDLER -> servicesHave + " a failing handler";
-                    case OVERDUE_WORK -> servicesHave + " overdue work";
-                    case WAITING_CASE -> servicesHave + " a case that waits for arbiters";
-                    case QUEUE_BACKLOG ->
-                        Html.count(count, "queue") + (count == 1 ? " has" : " have") + " old items or dead letters";
-                    case STALE_CHANNEL -> of + Html.count(channelCount(), "channel") + are + " stale";
-                    case TYPE_WITHOUT_SELLERS -> of + Html.count(types.size(), "type") + are + " without sellers";
-                    case SILENT_ARBITER -> of + Html.count(arbiters, "arbiter") + are + " silent";
-                    case SUSPENDED_KEY -> Html.count(count, "key") + are + " suspended";
-                    case ALARMED_MEMBER -> Html.count(count, "alarm") + are + " raised against members";
-                    case EQUIVOCATING_SENSOR -> Html.count(count, "sensor") + " signed two readings for one round";
-                    case ALARMED_SENSOR -> Html.count(count, "sensor") + are + " alarmed";
-                    case SILENT_SENSOR -> Html.count(count, "sensor") + are + " silent";
-                    case DRIFTING_SENSOR -> Html.count(count, "sensor") + are + " drifting";
-                    case DETECTION_OFF ->
-                        Html.count(count, "channel") + (count == 1 ? " has" : " have") + " detection off";
+                    case STALE_CHANNEL -> " of " + Html.count(channelCount(), "channel");
+                    case TYPE_WITHOUT_SELLERS -> " of " + Html.count(types.size(), "type");
+                    case SILENT_ARBITER -> " of " + Html.count(arbiters.count(), "arbiter");
+                    default -> "";
                 };
     }
 
     /** The operator's next step. Rounds that a failing listener has not heard can fill its service's storage quota. */
-    public String advice(Kind kind) {
+    String advice(Kind kind) {
         String owners = listedChannels().stream()
                 .filter(channel ->
                         kind == Kind.ALARMED_SENSOR && channel.faults().alarmed() > 0)
@@ -227,7 +218,7 @@ public record ServiceHealth(
                 .filter(owner -> kind == Kind.STALE_CHANNEL && hasStaleChannel(owner))
                 .collect(Collectors.joining(", "));
         return failing.isEmpty()
-                ? kind.advice()
+                ? kind.advice
                 : "First fix the failing handler of " + failing + ". Check the sensors if a channel stays stale.";
     }
 
@@ -241,16 +232,16 @@ public record ServiceHealth(
         return channel.staleAt().filter(at -> now.isAfter(at.plus(CLOCK_SLACK))).isPresent();
     }
 
-    private ServiceWarning undetected(ChannelSummary channel) {
-        return ServiceWarning.about(
+    private Finding undetected(ChannelSummary channel) {
+        return Finding.about(
                 Kind.DETECTION_OFF,
                 channel.channel(),
                 Owner.of(channel, names),
                 "too few sensors report, so a false reading raises no alarm");
     }
 
-    ServiceWarning stale(ChannelSummary channel) {
-        return ServiceWarning.about(
+    Finding stale(ChannelSummary channel) {
+        return Finding.about(
                 Kind.STALE_CHANNEL,
                 channel.channel(),
                 Owner.of(channel, names),
@@ -258,8 +249,8 @@ public record ServiceHealth(
                         + (channel.faults().alarmed() > channel.tau() ? "; more than tau sensors are alarmed" : ""));
     }
 
-    private ServiceWarning unsold(TypeSupply type) {
-        return new ServiceWarning(
+    private Finding unsold(TypeSupply type) {
+        return new Finding(
                 Kind.TYPE_WITHOUT_SELLERS,
                 Integer.toString(type.type().number()),
                 type.name(),
@@ -267,13 +258,14 @@ public record ServiceHealth(
                 Optional.empty(),
                 type.providers().isEmpty()
                         ? "no offer"
-                        : Html.count(type.providers().size(), "offer") + ", but no seller in good standing");
+                        : Html.count(type.providers().size(), "offer") + ", but no seller in good standing",
+                Optional.empty());
     }
 
     /** Only the authority enrolls arbiters. */
-    private ServiceWarning silent(ClientId arbiter, MemberRecord.Attendance attendance) {
+    private Finding silent(ClientId arbiter, MemberRecord.Attendance attendance) {
         int missed = attendance.missedPanels();
-        return new ServiceWarning(
+        return new Finding(
                 Kind.SILENT_ARBITER,
                 arbiter.toHex(),
                 names.getOrDefault(arbiter, arbiter.abbreviated()),
@@ -283,6 +275,7 @@ public record ServiceHealth(
                                 .lastSeen()
                                 .map(at -> "last seen " + Html.age(at, now))
                                 .orElse("never seen")
-                        + (missed > 0 ? "; missed " + Html.count(missed, "panel") : ""));
+                        + (missed > 0 ? "; missed " + Html.count(missed, "panel") : ""),
+                Optional.of(arbiter));
     }
 }

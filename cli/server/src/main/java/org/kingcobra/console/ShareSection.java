@@ -3,39 +3,32 @@ package org.kingcobra.console;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.Finding.Kind;
 
 /** Says when each share of the storage will be full, and what to do. The console and {@code status} use the same words. */
 public record ShareSection(List<ShareForecast> shares, boolean hasLedger) {
     private static final long SECONDS_PER_DAY = 86_400;
     private static final long DAYS_MAX = 9_999;
 
-    /** The lines of {@code status}: one for each share, and one for each warning. */
+    public static ShareSection of(ConsoleSnapshot snapshot) {
+        return new ShareSection(snapshot.shares(), !snapshot.health().assets().isEmpty());
+    }
+
+    /** The lines of {@code status}. */
     public List<String> lines() {
-        return Stream.concat(
-                        shares.stream()
-                                .map(each -> "share " + each.share() + ": " + each.percent() + " % of "
-                                        + Html.bytes(each.capacityBytes()) + ", " + outlook(each) + growth(each)),
-                        shares.stream()
-                                .filter(ShareForecast::needsRoom)
-                                .map(each -> headline(each) + ". " + advice(each)))
+        return shares.stream()
+                .map(each -> "share " + each.share() + ": " + each.percent() + " % of "
+                        + Html.bytes(each.capacityBytes()) + ", " + outlook(each) + growth(each))
                 .toList();
     }
 
-    /** The warnings for the top of the overview. */
-    Stream<Html> warnings() {
+    List<Finding> findings() {
         return shares.stream()
                 .filter(ShareForecast::needsRoom)
-                .map(each -> Html.of(
-                        "<div class='warning' id='share-{}'><div><h3>{}</h3><div>{} % of {} is taken{}</div><small>{}</small></div></div>",
-                        shares.indexOf(each),
-                        headline(each),
-                        each.percent(),
-                        Html.bytes(each.capacityBytes()),
-                        growth(each),
-                        advice(each)));
+                .map(each -> Finding.about(Kind.FILLING_SHARE, each.share(), headline(each) + ". " + advice(each)))
+                .toList();
     }
 
     Optional<Section> section() {

@@ -28,7 +28,7 @@ final class TimeChart {
     private static final List<Integer> STEP_SECONDS =
             List.of(1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200);
 
-    /** A value between two bounds. */
+    /** A value and two bounds. The value may lie outside them. */
     record Point(Instant at, BigDecimal low, BigDecimal value, BigDecimal high) {}
 
     private final List<Point> points;
@@ -43,7 +43,7 @@ final class TimeChart {
         long endMillis = points.get(points.size() - 1).at.toEpochMilli();
         spanMillis = Math.max(2_000, endMillis - points.get(0).at.toEpochMilli());
         startMillis = endMillis - spanMillis;
-        BigDecimal high = Collections.max(Lists.transform(points, Point::high));
+        BigDecimal high = Collections.max(Lists.transform(points, point -> point.high.max(point.value)));
         step = roundStep(high.subtract(low));
         bottom = low.divide(step, 0, RoundingMode.FLOOR).multiply(step);
         steps = Math.max(
@@ -59,7 +59,8 @@ final class TimeChart {
     static Html of(String label, List<Point> points, Duration gap) {
         return points.isEmpty()
                 ? Html.EMPTY
-                : new TimeChart(points, Collections.min(Lists.transform(points, Point::low))).html(label, gap);
+                : new TimeChart(points, Collections.min(Lists.transform(points, point -> point.low.min(point.value))))
+                        .html(label, gap);
     }
 
     /** As {@link #of}, with an axis that begins at 0. */

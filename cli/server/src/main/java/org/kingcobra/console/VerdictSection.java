@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +31,7 @@ import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.DetectionReader.Detections;
 import org.kingcobra.court.CourtCommands.Lifted;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.MemberRecord;
@@ -50,7 +50,6 @@ final class VerdictSection {
     private final boolean isLive;
     private final List<Verdict> verdicts = new ArrayList<>();
     private final List<Lifted> lifts = new ArrayList<>();
-    private final Map<ClientId, MemberRecord.Sentence> sentences = new HashMap<>();
 
     VerdictSection(ConsoleSnapshot snapshot, KeyNames names, boolean isLive) {
         this.snapshot = snapshot;
@@ -60,9 +59,6 @@ final class VerdictSection {
             verdicts.addAll(court.convictions());
             verdicts.addAll(court.decisions());
             lifts.addAll(court.lifts());
-            court.records()
-                    .forEach(record ->
-                            record.integrity().sentence().ifPresent(sentence -> sentences.put(record.key(), sentence)));
         });
     }
 
@@ -71,7 +67,7 @@ final class VerdictSection {
             return Optional.empty();
         }
         Html body =
-                Html.of("{}{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key -> true)), lifts());
+                Html.of("{}{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, _ -> true)), lifts());
         boolean isCut = snapshot.court()
                 .filter(court -> court.convictions().size() >= ConsoleReader.CONVICTIONS_MAX
                         || court.decisions().size() >= ConsoleReader.DECISIONS_MAX)
@@ -87,12 +83,15 @@ final class VerdictSection {
                 body));
     }
 
-    /** The verdicts of the snapshot in which a key is the accused. */
+    /** The verdicts of the snapshot in which a key is the accused, the claimant or the victim. */
     Optional<Section> sectionOf(ClientId key) {
         return Optional.of(Html.of("{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key::equals))))
                 .filter(body -> !body.toString().isEmpty())
-                .map(body ->
-                        new Section("verdicts", "Verdicts", "The recent verdicts in which it was the accused.", body));
+                .map(body -> new Section(
+                        "verdicts",
+                        "Verdicts",
+                        "The recent verdicts in which it was the accused, the claimant or the victim.",
+                        body));
     }
 
     private List<Conviction> convictions() {
@@ -106,7 +105,10 @@ final class VerdictSection {
                                 .map(this::conviction),
                         verdicts.stream()
                                 .filter(verdict -> EvidenceStyle.of(verdict.evidenceClass()) == style
-                                        && isShown.test(verdict.accused()))
+                                        && (isShown.test(verdict.accused())
+                                                || verdict.victim()
+                                                        .filter(isShown)
+                                                        .isPresent()))
                                 .map(this::verdict))
                 .toList();
         String id = "verdicts-" + style.cssClass();
@@ -157,10 +159,11 @@ final class VerdictSection {
                 Html.when(isLifted(verdict), " <span class='badge'>lifted</span>"),
                 gist(verdict),
                 verdict.at(),
-                facts(verdict));
+                facts(verdict, BYTES_SHOWN));
     }
 
-    Html facts(Verdict verdict) {
+    /** The evidence is cut after so many characters. */
+    Html facts(Verdict verdict, int shown) {
         return Html.of(
                 "{}{}{}{}{}",
                 fact(
@@ -171,7 +174,7 @@ final class VerdictSection {
                                 key(verdict.accused()))),
                 verdict.victim()
                         .map(victim -> fact(verdict.outcome().isPresent() ? "Claimant" : "Victim", names.of(victim))),
-                ground(verdict),
+                ground(verdict, shown),
                 Html.when(verdict.outcome().isEmpty(), "{}", fact("Sentence", sentence(verdict))),
                 receipt(ConsolePage.VERDICT_PATH + verdict.number(), "verdict-" + verdict.number()));
     }
@@ -206,19 +209,22 @@ final class VerdictSection {
                 + Html.count(panel.seats(), "arbiter");
     }
 
-    private Stream<Html> ground(Verdict verdict) {
+    private Stream<Html> ground(Verdict verdict, int shown) {
         if (verdict.ground() instanceof Verdict.Proof proof) {
             return Stream.of(
                     fact(
                             "Evidence",
-                            Html.of("<bdi>{}</bdi>{}", Statuses.render(proof.subject()), bytes(proof.evidence()))),
+                            Html.of(
+                                    "<bdi>{}</bdi>{}",
+                                    Statuses.render(proof.subject()),
+                                    bytes(proof.evidence(), shown))),
                     fact("Error", "None, if the code that verified it is right."),
                     fact(
                             "Bond",
-                            Html.number(proof.forfeited()) + " forfeited"
+                            names.bond(proof.forfeited()) + " forfeited"
                                     + (verdict.victim().isEmpty()
                                             ? "."
-                                            : ", " + Html.number(proof.compensation()) + " paid to the victim.")));
+                                            : ", " + names.bond(proof.compensation()) + " paid to the victim.")));
         } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
             return Stream.of(
                     fact("Evidence", Html.of("<bdi>{}</bdi>", Statuses.render(alarm.observed()))),
@@ -232,16 +238,43 @@ final class VerdictSection {
                             Html.of("That bound holds only if <bdi>{}</bdi>.", Statuses.render(alarm.premise()))));
         }
         Verdict.Decision decision = (Verdict.Decision) verdict.ground();
-        return Stream.concat(hearing(decision.matter(), decision.panels()), Stream.of(fact("Error", error(decision))));
+        return Streams.concat(
+                decision
+                        .matter()
+                        .money()
+                        .flatMap(MoneyTrail::disputed)
+                        .map(money -> fact("Award", award(decision, money)))
+                        .stream(),
+                hearing(decision.matter(), decision.panels(), shown),
+                Stream.of(fact("Error", error(decision))));
+    }
+
+    /** On the market, the claimant is the buyer, and its share is rounded down. */
+    private Html award(Verdict.Decision decision, MoneyTrail.Disputed money) {
+        if (decision.request().isEmpty()) {
+            return Html.of(
+                    "{} % for the claimant. The service that opened the case moves the money.",
+                    decision.claimantPercent());
+        }
+        int percent = money.state() == MoneyTrail.State.REFUNDED ? 100 : decision.claimantPercent();
+        long refund = BigDecimal.valueOf(money.amount())
+                .multiply(BigDecimal.valueOf(percent, 2))
+                .longValue();
+        return Html.of(
+                "{} back to {}, and {} to {}",
+                names.amounts().text(refund, money.asset()),
+                names.of(money.payer()),
+                names.amounts().text(money.amount() - refund, money.asset()),
+                names.of(money.payee()));
     }
 
     /** The evidence for the arbiters, and their votes so far. */
-    Stream<Html> hearing(Matter matter, List<Panel> panels) {
+    Stream<Html> hearing(Matter matter, List<Panel> panels, int shown) {
         return Streams.concat(
                 Stream.of(
                         fact("Subject", Html.quoted(matter.subject())),
-                        fact(matter.type().isPresent() ? "Request" : "Evidence", bytes(matter.request()))),
-                matter.reply().stream().map(reply -> fact("Reply", bytes(reply))),
+                        fact(matter.type().isPresent() ? "Request" : "Evidence", bytes(matter.request(), shown))),
+                matter.reply().stream().map(reply -> fact("Reply", bytes(reply, shown))),
                 matter.money().stream().flatMap(this::money),
                 IntStream.range(0, panels.size())
                         .mapToObj(round -> fact(round == 0 ? "Panel" : "Appeal", votes(panels.get(round)))));
@@ -330,17 +363,20 @@ final class VerdictSection {
     }
 
     private Html sentence(Verdict verdict) {
+        Detections detections = snapshot.health().detections();
+        Optional<MemberRecord.Sentence> current = Optional.ofNullable(
+                        detections.keys().get(verdict.accused()))
+                .flatMap(record -> record.integrity().sentence());
         if (isLifted(verdict)) {
             return Html.of("The authority has <a href='{}#lifts'>lifted</a> it.", isLive ? "/" : "");
         } else if (!verdict.suspends()
-                && Optional.ofNullable(sentences.get(verdict.accused()))
-                        .filter(sentence -> sentence.verdict() == verdict.number())
+                && current.filter(sentence -> sentence.verdict() == verdict.number())
                         .isEmpty()) {
             return Html.of("None. This alarm only flags the key.");
         }
-        return Optional.ofNullable(sentences.get(verdict.accused()))
-                .map(sentence -> Html.of("The key is suspended until {}.", sentence.until()))
-                .orElse(Html.of("The key is not suspended now."));
+        return current.map(sentence -> Html.of("The key is suspended until {}.", sentence.until()))
+                .orElse(Html.of(
+                        detections.mayOmitKeys() ? "See the page of the key." : "The key is not suspended now."));
     }
 
     private Html lifts() {
@@ -383,13 +419,13 @@ final class VerdictSection {
     }
 
     /** The start of the bytes, as text if they are text. */
-    private static Html bytes(ByteString bytes) {
+    private static Html bytes(ByteString bytes, int shown) {
         String text = bytes.toStringUtf8();
         boolean isText = bytes.isValidUtf8() && !CharMatcher.inRange('\0', '\b').matchesAnyOf(text);
         String whole = isText ? text : HexFormat.of().formatHex(bytes.toByteArray());
         return Html.of(
                 "{}<small>{}, SHA-256 <code>{}</code></small>",
-                Html.when(!bytes.isEmpty(), "<samp><bdi>{}</bdi></samp>", Ascii.truncate(whole, BYTES_SHOWN, "…")),
+                Html.when(!bytes.isEmpty(), "<samp><bdi>{}</bdi></samp>", Ascii.truncate(whole, shown, "…")),
                 Html.count(bytes.size(), "byte"),
                 Digest.of(bytes).abbreviated());
     }

@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.console.ServiceWarning.Kind;
-import org.kingcobra.console.ServiceWarning.Owner;
+import org.kingcobra.console.Finding.Kind;
 import org.kingcobra.court.CourtCommands.ListWaitingCases;
 import org.kingcobra.court.CourtCommands.WaitingCases;
 import org.kingcobra.market.MessagingCommands.ListQueues;
@@ -47,7 +46,7 @@ public record WaitingWork(List<LateWork> late, List<WaitingCases> cases, List<Qu
         return first.values();
     }
 
-    Stream<ServiceWarning> warnings(Instant now) {
+    Stream<Finding> warnings(Instant now) {
         return Streams.concat(
                 failing().stream().map(WaitingWork::ofFailure),
                 overdue().stream().map(WaitingWork::ofBacklog),
@@ -55,22 +54,19 @@ public record WaitingWork(List<LateWork> late, List<WaitingCases> cases, List<Qu
                 queues.stream().flatMap(queue -> queue.warning().stream()));
     }
 
-    private static ServiceWarning ofFailure(LateWork late) {
+    private static Finding ofFailure(LateWork late) {
         String reason = late.work() + " has failed " + Html.count(late.failures(), "time");
-        return ServiceWarning.about(Kind.FAILING_HANDLER, late.owner(), Owner.NAMED, reason);
+        return Finding.about(Kind.FAILING_HANDLER, late.owner(), reason);
     }
 
-    private static ServiceWarning ofBacklog(LateWork late) {
-        return ServiceWarning.about(
-                Kind.OVERDUE_WORK,
-                late.owner(),
-                Owner.NAMED,
-                late.work() + " is " + Html.span(late.overdue()) + " late");
+    private static Finding ofBacklog(LateWork late) {
+        return Finding.about(
+                Kind.OVERDUE_WORK, late.owner(), late.work() + " is " + Html.span(late.overdue()) + " late");
     }
 
-    private static ServiceWarning ofCases(WaitingCases cases, Instant now) {
+    private static Finding ofCases(WaitingCases cases, Instant now) {
         String reason = "case " + cases.oldestCase() + " began to wait " + Html.age(cases.since(), now)
                 + (cases.count() > 1 ? " as the first of " + Html.number(cases.count()) : "");
-        return ServiceWarning.about(Kind.WAITING_CASE, cases.service(), Owner.NAMED, reason);
+        return Finding.about(Kind.WAITING_CASE, cases.service(), reason);
     }
 }

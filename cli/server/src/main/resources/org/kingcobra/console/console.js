@@ -76,10 +76,11 @@ async function poll() {
   isPolling = true;
   try {
     const response = await fetch(location.href, {cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MILLIS)});
-    if (response.status === 503) markStale("The group does not answer. This page may be out of date.");
+    const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
+    if (response.status === 503) markStale((fresh.querySelector("#banner b") ?? fresh.body).textContent + " This page may be out of date.");
     else if (response.status === 401) markStale("The token has changed. Open the address that 'kingcobra console' has printed.");
     else if (!response.ok && response.status !== 404) throw new Error(response.statusText);
-    else update(new DOMParser().parseFromString(await response.text(), "text/html"));
+    else update(fresh);
   } catch {
     markStale("The console does not answer, so this page may be out of date. Check that 'kingcobra console' runs.");
   }

@@ -36,7 +36,7 @@ class AssetPagesTest {
         queries.set(0);
         ConsoleSite.Page page = site.page(path, parameters);
         assertEquals(ConsoleSite.Outcome.FOUND, page.outcome(), path);
-        assertTrue(queries.get() <= 6, path);
+        assertTrue(queries.get() <= 11, path);
         return page.html();
     }
 
@@ -59,7 +59,7 @@ class AssetPagesTest {
         ConsoleSnapshot snapshot = ConsoleSnapshot.read(reader, Map.of(bolt.id(), "bolt"), Instant.EPOCH);
         assertEquals(
                 List.of("coin", "acme:0", "acme:1", "acme:10", "bolt:EUR"),
-                snapshot.money().orElseThrow().assets().stream()
+                snapshot.health().assets().stream()
                         .map(each -> each.asset().name())
                         .toList());
         ConsoleSite site = new ConsoleSite(reader, snapshot, GroupActivity.NONE, Optional.empty());
@@ -69,7 +69,7 @@ class AssetPagesTest {
         assertHas(open(site, "/assets", Map.of()), "/assets?after=acme%3B");
         assertHas(open(site, "/assets", Map.of("after", "acme;")), "10,000.00 bolt:EUR");
         assertHas(open(site, "/asset", Map.of("name", "bolt:EUR")), "1,234.50 bolt:EUR", "/payment/1");
-        assertHas(open(site, account, Map.of()), "0 coin", "Skip the assets of acme");
+        assertHas(open(site, account, Map.of()), "Payments in acme:0", "Skip the assets of acme");
         assertHas(open(site, account, Map.of("after", "acme;")), "1,234.50 bolt:EUR", ">frozen<");
         assertHas(open(site, account, Map.of("asset", "bolt:EUR")), "balance, frozen", "+1,234.50 bolt:EUR");
         assertHas(open(site, account, Map.of("asset", "acme:99")), "+7.5 acme:99");

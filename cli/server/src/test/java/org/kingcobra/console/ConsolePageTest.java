@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -52,7 +53,7 @@ class ConsolePageTest {
 
     private final ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
     private final ConsoleTown town = new ConsoleTown(harness::client, () -> harness.agreedTimeMicros() / 1_000);
-    private final ConsoleReader reader = new ConsoleReader(harness.client("authority"), NAMES, NAMES.keySet());
+    private final ConsoleReader reader = new ConsoleReader(harness.client("authority"), NAMES.keySet());
 
     @BeforeEach
     void startTheClock() {
@@ -60,7 +61,7 @@ class ConsolePageTest {
     }
 
     private String page() {
-        return ConsolePage.html(reader.read(NOW), List.of());
+        return ConsolePage.html(reader.read(NAMES, NOW), List.of());
     }
 
     /** The markup from the element with one id up to that with another. */
@@ -93,7 +94,7 @@ class ConsolePageTest {
         town.contest("sloppy");
 
         String page = page();
-        assertHas(page, "1 participant is proven corrupt. 1 other is suspended after a statistical alarm.");
+        assertHas(page, ">Proof: 1 key is suspended.</h1>");
         assertHas(between(page, "proof", "statistics"), "forger<", "it signed two deeds");
         assertLacks(between(page, "proof", "statistics"), "cheat", "sloppy");
         assertHas(between(page, "statistics", "testimony"), "cheat", "6 of the last 6 observations were bad");
@@ -111,7 +112,7 @@ class ConsolePageTest {
     @Test
     void aLiftClearsTheHeadlineAndKeepsItsReason() {
         town.prove("stranger", "forgery", "it signed two deeds");
-        assertHas(page(), "1 participant is proven corrupt.");
+        assertHas(page(), "Proof: 1 key is suspended.");
         town.client("authority").call(new Lift(ConsoleTown.key("stranger"), "the key was stolen"));
         assertHas(page(), "Nobody is convicted or suspended.", "the key was stolen", "badge'>lifted");
     }
@@ -119,11 +120,9 @@ class ConsolePageTest {
     @Test
     void theSentenceOfAKeyThatIsNoMemberEndsOnThePage() {
         town.prove("stranger", "forgery", "it signed two deeds");
-        assertEquals(1, reader.read(NOW).court().orElseThrow().nonMembers().size());
+        assertHas(page(), "The key is suspended until");
         harness.advance(Duration.ofDays(31));
-        assertEquals(
-                List.of(),
-                reader.read(NOW.plus(Duration.ofDays(31))).court().orElseThrow().nonMembers());
+        assertHas(page(), "The key is not suspended now.", "Nobody is convicted or suspended.");
     }
 
     @Test
@@ -169,23 +168,30 @@ class ConsolePageTest {
         long sequence = harness.sequence();
         String page = page();
         assertEquals(ConsolePage.html(ConsoleSnapshot.read(harness.client("authority"), NAMES, NOW), List.of()), page);
-        assertHas(page, "26 participants are proven corrupt. 1 other is");
+        assertHas(between(page, "proof", "statistics"), "26 keys are suspended");
+        // The false sensor is also suspended, and counts once.
+        assertHas(
+                between(page, "statistics", "testimony"),
+                "1 key is suspended",
+                "1 sensor is alarmed",
+                "<b>1</b> suspected");
+        assertHas(page, "This is a demo.", "<title>Demo: ");
         assertHas(between(page, "money", "legend"), "<b>630</b><small>minted", "data-label='Amount'>10<");
         assertHas(between(page, "sensors", "tree"), "statistics'>alarm", "missed 4 of 8");
         assertEquals(sequence, harness.sequence());
     }
 
     @Test
-    void aQuietGroupCostsSeventeenQueries() {
+    void aQuietGroupCostsTwentyQueries() {
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
 
         AtomicInteger queries = new AtomicInteger();
         Client counting = ConsoleTown.counting(harness.client("authority"), queries);
-        ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
-        counted.read(NOW);
+        ConsoleReader counted = new ConsoleReader(counting, NAMES.keySet());
+        counted.read(NAMES, NOW);
         queries.set(0);
-        counted.read(NOW.plusSeconds(2));
-        assertEquals(17, queries.get());
+        counted.read(NAMES, NOW.plusSeconds(2));
+        assertEquals(20, queries.get());
     }
 
     @Test
@@ -205,7 +211,7 @@ class ConsolePageTest {
                 harness.client("authority"),
                 ConsoleSnapshot.unread(Digest.ZERO, NAMES),
                 GroupActivity.NONE,
-                Optional.of("no quorum"));
+                Optional.of(Finding.ofFailure(new NotSentException("no quorum"))));
         assertEquals(
                 ConsoleSite.Outcome.UNAVAILABLE, site.page("/coin/1", Map.of()).outcome());
         String page = site.page("/", Map.of()).html();
@@ -214,7 +220,7 @@ class ConsolePageTest {
     }
 
     /** Replica 0 makes up its batch and its leader. */
-    private static GroupStatus status(long... envelopes) {
+    static GroupStatus status(long... envelopes) {
         return new GroupStatus(IntStream.range(0, 4)
                 .mapToObj(id -> new MemberStatus(
                         id,
@@ -270,8 +276,8 @@ class ConsolePageTest {
 
     @Test
     void oneReplicaCannotMakeUpTheHeadOrTheLeader() {
-        String page =
-                ConsolePage.html(ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0)), List.of());
+        String page = ConsolePage.html(
+                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0), Optional.empty()), List.of());
         String agreed = between(page, "replicas", "replica-0");
         assertHas(agreed, "follows replica 2", "at batch 7 is confirmed by 3 voters");
         assertLacks(agreed, "999");
@@ -287,8 +293,8 @@ class ConsolePageTest {
 
     @Test
     void oneReplicaCannotMakeUpAServiceOrItsStorage() {
-        String page =
-                ConsolePage.html(ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0)), List.of());
+        String page = ConsolePage.html(
+                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0), Optional.empty()), List.of());
         assertHas(between(page, "services", "replicas"), "shop", "2.0 KiB of 1.0 MiB");
         assertLacks(page, "invented");
     }

@@ -8,8 +8,10 @@ import static org.kingcobra.console.ConsolePageTest.assertLacks;
 import static org.kingcobra.console.ConsolePageTest.between;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +38,12 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtLimits;
+import org.kingcobra.fusion.Drift;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
+import org.kingcobra.fusion.service.SensorValue;
 
 /** The live pages and the warnings of a harness. The default reader is the mint, which sees every account and case. */
 class ConsoleSiteTest {
@@ -70,7 +79,11 @@ class ConsoleSiteTest {
         ConsoleSite.Page page =
                 site.page(parts.rawPath(), Maps.transformValues(parts.parameters(), values -> values.get(0)));
         assertEquals(expected, page.outcome(), address);
-        assertTrue(queries.get() <= 4, address);
+        // A chart of a sensor reads each of its rounds.
+        assertTrue(
+                queries.get()
+                        <= 10 + (page.html().contains("id='readings'") ? SensorErrors.SHOWN * SensorErrors.ROUNDS : 0),
+                address);
         assertLacks(page.html(), "<img", "\u202e");
         return between(page.html(), "top", "legend");
     }
@@ -96,8 +109,8 @@ class ConsoleSiteTest {
     }
 
     private List<String> warnings() {
-        return ServiceHealth.readOverview(reader::call, NAMES, now()).warnings().stream()
-                .map(warning -> (warning.owner() == ServiceWarning.Owner.NAMED ? "" : "other ") + warning.name() + ": "
+        return ServiceHealth.read(reader::call, NAMES, now()).warnings().stream()
+                .map(warning -> (warning.owner() == Finding.Owner.NAMED ? "" : "other ") + warning.name() + ": "
                         + warning.reason())
                 .toList();
     }
@@ -176,10 +189,9 @@ class ConsoleSiteTest {
                         ConsoleTown.HOSTILE,
                         List.of(path("mallory")),
                         ConsoleTown.key("impostor").abbreviated(),
-                        List.of(path("impostor")),
-                        ConsoleTown.key("stranger").toHex(),
-                        List.of(path("stranger")))
+                        List.of(path("impostor")))
                 .forEach((text, hits) -> assertEquals(hits, links(search(text), "'hit'"), text));
+        assertHas(search(ConsoleTown.key("stranger").toHex()), "The group does not know this key");
     }
 
     @Test
@@ -187,7 +199,7 @@ class ConsoleSiteTest {
         long own = town.pay("alice", "bob", 30, "invoice 17");
         assertHas(open("/payment/" + town.pay("mallory", "bob", 5, "invoice 18")), "Only payer and payee");
         assertHas(open(path("alice")), "<b>270</b><small>balance", "−30");
-        assertHas(open(path("bob")), "<b>35</b><small>balance", "+30", "not a member");
+        assertHas(open(path("bob")), "<b>35</b><small>balance", "+30");
         assertLacks(open(path("bob")), "invoice 18", "Partial view");
         reader = harness.client("alice");
         assertHas(open("/payment/" + own), "paid 30 to", "invoice 17");
@@ -214,7 +226,7 @@ class ConsoleSiteTest {
         ClientId alice = ConsoleTown.key("alice");
         town.client("alice").call(ClientRequests.ReplaceKey.signedBy(phone, reader.groupId(), alice));
 
-        assertEquals(List.of(path("alice")), links(search(phone.id().toHex()), "'hit'"));
+        assertHas(search(phone.id().toHex()), "<code>" + alice.toHex(), "<b>300</b><small>balance");
         assertEquals(Map.of(alice, "phone"), ConsoleSnapshot.byClient(reader::call, Map.of(phone.id(), "phone")));
     }
 
@@ -244,7 +256,7 @@ class ConsoleSiteTest {
             town.contest("seller " + i);
         }
         harness.advance(MINUTE); // A timer passes the verdict.
-        assertHas(open("/"), "Nobody is convicted or suspended.", "1 member is flagged by a statistical alarm.");
+        assertHas(open("/"), "<b>0</b> convicted", "Statistics: 1 alarm is raised against members.");
         assertHas(open(path("c")), "flagged for wrong votes", "This alarm only flags the key.");
     }
 
@@ -291,15 +303,55 @@ class ConsoleSiteTest {
     }
 
     @Test
+    void aSensorsPageSaysInWhichDirectionItErrsAndByHowMuch() {
+        List<String> channels = List.of("a", "b", "c", "d", "e");
+        channels.forEach(channel -> town.openChannel("authority", channel, "°C", MINUTE));
+        for (int round = 0; round < 5; round++) {
+            channels.forEach(channel -> town.measure(channel, 3_000, channel.equals("a") ? -2_500 : 1_500));
+            harness.advance(MINUTE);
+        }
+        String low = "<b>25</b> <bdi>°C</bdi> too low in 5 rounds";
+        assertHas(open("/channel?name=a"), low);
+        assertHas(open(path("window")), low, "<b>15</b> <bdi>°C</bdi> too high in 5 rounds");
+        assertHas(between(open("/"), "statistics", "testimony"), "a/window", "e/window", "<b>1</b> suspected");
+
+        Pattern probability = Pattern.compile("probability of at most [\\d.]+ %");
+        String both = open("/channel?name=a") + open("/case/1");
+        List<String> premises =
+                probability.matcher(both).results().map(MatchResult::group).toList();
+        assertEquals(List.of(premises.getFirst(), premises.getFirst()), premises);
+    }
+
+    @Test
+    void aDriftingAndASilentSensorAreOnTheOverviewAndInTheirChannel() {
+        Client bridge = town.client("alice");
+        List<String> probes = List.of("a", "b", "c", "d", "e", "f", "warm", "mute");
+        List<Sensor> sensors = Lists.transform(probes, name -> new Sensor(bridge.id(), name, /* bridged= */ true));
+        bridge.call(new CreateChannel(
+                "hall", ChannelRules.periodic(new ChannelRules.Unit("", 2), MINUTE, BigDecimal.ONE, 1, sensors)));
+        for (int round = 0; round <= Drift.LASTING_ROUNDS; round++) {
+            List<SensorValue> values = probes.stream()
+                    .limit(7)
+                    .map(name -> SensorValue.of(name, new BigDecimal(name.equals("warm") ? "21.1" : "20.1"))
+                            .at(now()))
+                    .toList();
+            bridge.call(new SubmitValues("hall", values));
+            harness.advance(MINUTE);
+        }
+        assertHas(open("/"), ">1 sensor is silent.</h1>", "hall/mute", "hall/warm</a>: it reads too high");
+        assertHas(open("/channel?name=hall"), ">drifting<", ">silent<", "too high in 16 rounds");
+        assertEquals(List.of(KeyNames.path(sensors.get(6).id())), links(search("warm"), "'hit'"));
+    }
+
+    @Test
     void aTypeNeedsASellerInGoodStanding() {
         town.openMarket();
         assertEquals(List.of("forecast: no offer"), warnings());
         town.offer("mallory");
         assertEquals(List.of(), warnings());
         town.prove("mallory", "forgery", "deed");
-        assertEquals(List.of("forecast: 1 offer, but no seller in good standing"), warnings());
-        town.offer("alice");
-        assertEquals(List.of(), warnings());
+String suspended = "other " + ConsoleTown.key("mallory").abbreviated() + ": forgery";
+assertEquals(List.of("forecast: 1 offer, but no seller in good standing", suspended), warnings()); town.offer("alice"); assertEquals(List.of(suspended), warnings());
     }
 
     @Test

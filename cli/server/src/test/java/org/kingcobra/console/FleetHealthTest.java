@@ -21,7 +21,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.console.ServiceWarning.Kind;
+import org.kingcobra.console.Finding.Kind;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.FusionRequests.ChannelOverview;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
@@ -84,7 +84,7 @@ class FleetHealthTest {
     private static List<String> alarmed(ServiceHealth health) {
         return health.warnings().stream()
                 .filter(warning -> warning.kind() == Kind.ALARMED_SENSOR)
-                .map(ServiceWarning::name)
+                .map(Finding::name)
                 .toList();
     }
 
@@ -98,21 +98,13 @@ class FleetHealthTest {
                 advice.contains("the service fleet, send a command of that service that calls ExcludeSensor"), advice);
 
         String summary = summary();
-        assertTrue(
-                summary.contains("<h1 class=''><span>Nobody is convicted or suspended.</span>"
-                        + " <span>1 sensor is alarmed by a statistical test.</span></h1>"),
-                summary);
+        assertTrue(summary.contains("<h1 class='warning-text'>Statistics: 1 sensor is alarmed.</h1>"), summary);
         assertTrue(summary.contains("<b>0</b> convicted"));
-        assertTrue(
-                summary.substring(summary.indexOf("id='sensor-alarms'")).contains("fleet/truck: <bdi>c</bdi>"),
-                summary);
+        assertTrue(summary.substring(summary.indexOf("id='statistics'")).contains("fleet/truck/c"), summary);
     }
 
     private String summary() {
-        ConsoleSnapshot snapshot = ConsoleSnapshot.read(bridge, Map.of(), START);
-        return new SummarySection(snapshot, new KeyNames(snapshot, false))
-                .html()
-                .toString();
+        return ConsolePage.html(ConsoleSnapshot.read(bridge, Map.of(), START), List.of());
     }
 
     @Test
@@ -123,7 +115,7 @@ class FleetHealthTest {
         alarmProbeC("fleet/truck-99");
         ServiceHealth health = health();
         assertEquals(List.of("fleet/truck-99/c"), alarmed(health));
-        assertEquals("1 sensor is alarmed", health.headline(Kind.ALARMED_SENSOR, 1));
+        assertEquals("1", health.count(Kind.ALARMED_SENSOR, 1));
         assertEquals(MANY, health.channelCount());
         assertTrue(health.listedChannels().size() < MANY);
         assertTrue(queries < 10, queries + " queries");
@@ -165,7 +157,7 @@ class FleetHealthTest {
         ServiceHealth health = health();
         assertEquals(List.of("fleet/truck/c", "hall/c", "a0/c"), alarmed(health).subList(0, 3));
         assertEquals(
-                "At least 102 sensors are alarmed",
-                health.headline(Kind.ALARMED_SENSOR, alarmed(health).size()));
+                "At least 102",
+                health.count(Kind.ALARMED_SENSOR, alarmed(health).size()));
     }
 }

@@ -142,8 +142,9 @@ class LargeMarketTest {
 
         ConsoleSnapshot snapshot = ConsoleSnapshot.read(client("acme"), Map.of(), Instant.EPOCH);
 
-        List<ServiceWarning.Kind> warnings = Lists.transform(snapshot.health().warnings(), ServiceWarning::kind);
-        assertEquals(Collections.nCopies(5, ServiceWarning.Kind.SILENT_ARBITER), warnings);
+        List<Finding.Kind> warnings = Lists.transform(snapshot.health().warnings(), Finding::kind);
+        assertEquals(Collections.nCopies(5, Finding.Kind.SILENT_ARBITER), warnings.subList(0, 5));
+assertEquals(List.of(Finding.Kind.SUSPENDED_KEY), warnings.subList(5, warnings.size()));
         List<ClientId> shown = Lists.transform(snapshot.court().orElseThrow().members(), MemberRecord::key);
         assertEquals(List.of(false, true), Lists.transform(last, shown::contains));
         assertTrue(ConsolePage.html(snapshot, List.of()).contains(shown.size() + " of 205 members"));

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
@@ -29,6 +30,7 @@ class ShareSectionTest {
                 new ShareForecast("acme", 80 * MIB, 100 * MIB, 7 * MIB, ShareForecast.WEEK),
                 new ShareForecast("bolt", 80 * MIB, 100 * MIB, -MIB, ShareForecast.WEEK),
                 new ShareForecast(ShareForecast.AUTHORITY, 11 * MIB, 10 * MIB, 0, Duration.ofSeconds(10)));
+        ShareSection section = new ShareSection(shares, /* hasLedger= */ true);
         assertEquals(
                 List.of(
                         "share acme: 80 % of 100.0 MiB, full in 20 days (grew by 7.0 MiB in 7 days)",
@@ -40,7 +42,10 @@ class ShareSectionTest {
                         "The authority's share is full. A full share refuses new payments and other data. With 'kingcobra"
                                 + " govern set', raise storedMebibytesMax, or shorten paymentRetention. See"
                                 + " docs/how-to/change-a-group.md."),
-                new ShareSection(shares, /* hasLedger= */ true).lines());
+                Stream.concat(
+                                section.lines().stream(),
+                                section.findings().stream().map(Finding::reason))
+                        .toList());
     }
 
     @Test
@@ -53,13 +58,13 @@ class ShareSectionTest {
         group.unwrap(BatchExecutor.class).storage().limitTo(MIB);
         Client client = group.client("anybody");
         group.advance(Duration.ofSeconds(1));
-        assertFalse(page(client).contains("class='warning'"));
+        assertFalse(page(client).contains("class='warning "));
         for (int day = 0; day < 5; day++) {
             client.call(new Store(50_000));
             group.advance(Duration.ofDays(1));
         }
         String page = page(client);
-        assertTrue(page.contains("<h3>The store will be full in 15 days</h3>") && page.contains("id='storage'"), page);
+        assertTrue(page.contains("<li>The store will be full in 15 days.") && page.contains("id='storage'"), page);
         assertTrue(page.contains("raise storedMebibytesMax") && !page.contains("paymentRetention"));
     }
 

@@ -52,7 +52,7 @@ final class ConsoleFeed implements AutoCloseable {
 
     private final Client client;
     private final GroupConfig config;
-    private final Map<ClientId, String> names;
+
     private final InstantSource clock = InstantSource.system();
     private final ExecutorService readers = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
             .setDaemon(true)
@@ -63,19 +63,35 @@ final class ConsoleFeed implements AutoCloseable {
     private final OnDemandValue<Duration> probe;
     private final AtomicReference<GroupActivity> activity = new AtomicReference<>(GroupActivity.NONE);
 
+    // Only the one running read of the state uses these.
+    private Map<ClientId, String> keyNames = Map.of();
+    private Map<ClientId, String> clientNames = Map.of();
+    private Instant namesDue = Instant.MIN;
+
     ConsoleFeed(Client client, Identity identity, GroupConfig config, Set<ClientId> seeds, Duration timeout) {
         this.client = client;
         this.config = config;
-        names = ConsoleSnapshot.namesOf(config);
         Supplier<ConsoleReader> reader = Suppliers.memoize(() -> new ConsoleReader(
                 client,
-                ConsoleSnapshot.byClient(client::call, names),
                 seeds.stream()
                         .map(key -> client.call(new ClientOf(ClientKey.of(key))))
                         .collect(Collectors.toSet())));
-        state = new OnDemandValue<>(() -> withParties(reader.get().read(clock.instant())), STATE, clock, readers);
+        state = new OnDemandValue<>(
+                () -> withParties(reader.get().read(names(), clock.instant())), STATE, clock, readers);
         status = new OnDemandValue<>(() -> readStatus(identity, timeout), STATUS, clock, readers);
         probe = new OnDemandValue<>(this::measureLatency, STATUS, clock, readers);
+    }
+
+    /** Each name takes a query. So they are resolved when the key folder has changed, and each minute for replaced keys. */
+    private Map<ClientId, String> names() {
+        Map<ClientId, String> inFolder = ConsoleSnapshot.namesOf(
+                config, config.chain().newest().parties().getOrDefault(client.key(), ""));
+        if (!inFolder.equals(keyNames) || clock.instant().isAfter(namesDue)) {
+            clientNames = ConsoleSnapshot.byClient(client::call, inFolder);
+            keyNames = inFolder;
+            namesDue = clock.instant().plus(Duration.ofMinutes(1));
+        }
+        return clientNames;
     }
 
     private ConsoleSnapshot withParties(ConsoleSnapshot snapshot) {
@@ -109,10 +125,13 @@ final class ConsoleFeed implements AutoCloseable {
         CompletableFuture<?> reported = status.refresh();
         await(path.equals("/") ? CompletableFuture.allOf(state.refresh(), reported) : state.refresh(), WAIT);
         OnDemandValue.Latest<ConsoleSnapshot> agreed = state.latest();
-        ConsoleSnapshot snapshot = agreed.value().orElseGet(() -> ConsoleSnapshot.unread(client.groupId(), names));
+        ConsoleSnapshot snapshot = agreed.value().orElseGet(() -> ConsoleSnapshot.unread(client.groupId(), Map.of()));
         return new ConsoleSite(
                         client,
-                        status.latest().current().map(snapshot::withStatus).orElse(snapshot),
+                        status.latest()
+                                .current()
+                                .map(reports -> snapshot.withStatus(reports, config.historyId()))
+                                .orElse(snapshot),
                         requireNonNull(activity.get()),
                         agreed.problem())
                 .page(path, parameters);

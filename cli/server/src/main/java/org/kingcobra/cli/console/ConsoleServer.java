@@ -24,6 +24,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.monitor.HttpPort;
 import org.kingcobra.console.ConsolePage;
 import org.kingcobra.console.ConsoleSite;
+import org.kingcobra.console.Finding;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 
@@ -67,8 +68,7 @@ final class ConsoleServer implements AutoCloseable {
             response = respond(request);
         } catch (ClientException | CompletionException | RefusedException e) {
             response = text(
-                    HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    "The group does not answer; try again. " + OnDemandValue.describe(e));
+                    HttpResponseStatus.SERVICE_UNAVAILABLE, Finding.ofFailure(e).reason());
         }
         response.headers()
                 .set("Content-Security-Policy", ConsolePage.LIVE_POLICY + "; frame-ancestors 'none'")

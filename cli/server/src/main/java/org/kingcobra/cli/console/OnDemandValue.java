@@ -6,11 +6,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.ClientNotPermittedException;
+import org.kingcobra.console.Finding;
 
 /**
  * A value that is read again only when somebody asks for it. One read runs at a time, and a pause follows it. So any
@@ -20,11 +18,14 @@ final class OnDemandValue<T> {
     /** A slow read makes the pause as long as it took, up to this. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
+    private static final Finding WAITING =
+            Finding.about(Finding.Kind.UNREAD_GROUP, "", "The console has asked the group, and is still waiting.");
+
     /**
      * @param value the result of the last read that succeeded
      * @param problem why the value may be out of date: the last read has failed, or none has ended for too long
      */
-    record Latest<T>(Optional<T> value, Optional<String> problem) {
+    record Latest<T>(Optional<T> value, Optional<Finding> problem) {
         /** The value, unless it may be out of date. */
         Optional<T> current() {
             return value.filter(_ -> problem.isEmpty());
@@ -67,26 +68,13 @@ final class OnDemandValue<T> {
     }
 
     private synchronized void ended(Instant start, Optional<T> value, Optional<Throwable> failure) {
-        latest = new Latest<>(value.or(latest::value), failure.map(OnDemandValue::describe));
+        latest = new Latest<>(value.or(latest::value), failure.map(Finding::ofFailure));
         endedAt = clock.instant();
         pause = Comparators.max(pacing.pause, Comparators.min(PAUSE_MAX, Duration.between(start, endedAt)));
     }
 
-    static String describe(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        if (cause instanceof ClientNotPermittedException) {
-            return "The group serves only listed clients: start the console with --as NAME, after 'kingcobra govern permit NAME'.";
-        }
-        return cause instanceof ClientException ? String.valueOf(cause.getMessage()) : cause.toString();
-    }
-
     synchronized Latest<T> latest() {
         boolean isOld = clock.instant().isAfter(endedAt.plus(pacing.ageMax));
-        return isOld && latest.problem.isEmpty()
-                ? new Latest<>(latest.value, Optional.of("The console has asked the group, and is still waiting."))
-                : latest;
+        return isOld && latest.problem.isEmpty() ? new Latest<>(latest.value, Optional.of(WAITING)) : latest;
     }
 }

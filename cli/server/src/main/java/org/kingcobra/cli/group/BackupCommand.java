@@ -19,6 +19,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.console.ReplicaFindings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -105,8 +106,7 @@ public final class BackupCommand extends Subcommand {
                     + "\n");
             if (from.isEmpty()
                     && config.historyId().isEmpty()
-                    && new StatusAdvice(Clients.status(config, STATUS_TIMEOUT), Optional.empty())
-                            .hasSeveralHistories()) {
+                    && ReplicaFindings.hasSeveralHistories(Clients.status(config, STATUS_TIMEOUT))) {
                 warn("the replicas know of more than one history, and this backup may hold the wrong one."
                         + " Keep the older backups, and run 'kingcobra status'");
                 return ExitCode.FOUND_WRONG;

@@ -1,32 +1,34 @@
 package org.kingcobra.cli.group;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.runtime.remote.DecidedBatches;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -40,11 +42,16 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.console.Assessment;
+import org.kingcobra.console.Assessment.Topic;
 import org.kingcobra.console.ConsoleReader;
 import org.kingcobra.console.ConsoleSnapshot;
-import org.kingcobra.console.Lookups;
+import org.kingcobra.console.Finding;
+import org.kingcobra.console.Finding.Scope;
 import org.kingcobra.console.PartyState;
 import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ShareSection;
+import org.kingcobra.console.StorageUse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,6 +62,8 @@ import picocli.CommandLine.Option;
                 + " many more replicas may fail, and suggests a remedy for each problem.")
 public final class StatusCommand extends Subcommand {
     private static final int POLL_MILLIS = 500;
+    private static final int QUEUES_SHOWN = 5;
+    private static final Set<Scope> DETECTIONS = Set.of(Scope.DETECTION, Scope.SERVICES);
 
     @Mixin
     private GroupFileOptions group;
@@ -77,8 +86,8 @@ public final class StatusCommand extends Subcommand {
     @Option(names = "--json", description = "print one JSON object instead of text")
     private boolean isJson;
 
-    private boolean hasReadDetections;
-    private List<ShareForecast> shares = List.of();
+    /** Why the group's state could not be read. */
+    private Optional<Finding> problem = Optional.empty();
 
     /** It shows how slow this process is. */
     private Duration longestPoll = Duration.ZERO;
@@ -91,11 +100,23 @@ public final class StatusCommand extends Subcommand {
             OptionalInt leader,
             Optional<Digest> history,
             List<ReplicaJson> replicas,
-            List<StatusDetections.Detection> detections,
+            List<FindingJson> findings,
+            List<FindingJson> detections,
             boolean detectionsRead,
             List<ShareJson> shares,
             List<BreakerJson> breakers,
             List<String> notes) {}
+
+    private record FindingJson(
+            String kind, String subject, String name, String evidence, String reason, String severity) {
+        static Stream<FindingJson> of(Topic topic) {
+            String kind = Ascii.toLowerCase(topic.kind().name());
+            String severity = Ascii.toLowerCase(topic.severity().name());
+            return topic.findings().stream()
+                    .map(each -> new FindingJson(
+                            kind, each.subject(), each.name(), each.evidenceWord(), each.reason(), severity));
+        }
+    }
 
     private record ReplicaJson(
             int id,
@@ -157,28 +178,30 @@ public final class StatusCommand extends Subcommand {
         GroupConfig config = group.load();
         Identity identity = reader.identityOrNew(config, this::warn);
         GroupStatus status = poll(config, identity);
-        List<String> notes = new ArrayList<>();
-        StatusDetections detections = new StatusDetections(notes::add);
-        Optional<FaultRecord> record = status.faultsStillTolerated() < 0
-                        || status.split().filter(Split::isOfTheService).isPresent()
-                ? Optional.empty()
-                : readRecord(config, identity, status, detections, notes);
-        notes.addAll(0, StorageLines.of(status, shares));
-        List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
-        detections.addTestimony(status, convicted);
-        StatusAdvice advice = new StatusAdvice(status, config.historyId());
-        notes.addAll(advice.lines());
-        notes.addAll(commandsOfSplit(config, status));
+        boolean isReadable = status.faultsStillTolerated() >= 0
+                && status.split().filter(Split::isOfTheService).isEmpty();
+        ConsoleSnapshot unread = ConsoleSnapshot.unread(Digest.ZERO, Map.of());
+        ConsoleSnapshot snapshot =
+                (isReadable ? read(config, identity, unread) : unread).withStatus(status, config.historyId());
+        Assessment assessment = new Assessment(snapshot, problem);
+        List<Topic> topics = assessment.topics();
+        List<String> notes = Streams.concat(
+                        facts(snapshot, status),
+                        topics.stream().flatMap(Topic::lines),
+                        commandsOfSplit(config, status).stream(),
+                        status
+                                .historyId()
+                                .filter(_ -> config.historyId().isEmpty() && !assessment.hasOutage())
+                                .map(agreed ->
+                                        "Add the line 'history: " + agreed + "' to each group.yaml. This prevents"
+                                                + " replicas with empty folders from starting a second history.")
+                                .stream())
+                .toList();
         long ready = status.replicas().stream()
                 .filter(GroupStatus.MemberStatus::isReady)
                 .count();
-        int tolerated = status.faultsStillTolerated();
-        long readyButUnsound = status.replicas().stream()
-                .filter(replicaId -> replicaId.isReady() && replicaId.votes())
-                .filter(voter -> convicted.contains(voter.id()) || status.isUnreachable(voter.id()))
-                .count();
-        long left = tolerated < 0 ? tolerated : Math.max(0, tolerated - readyButUnsound);
-        String services = ReleaseLines.of(status) + (tolerated < 0 ? "" : ServiceLines.of(status));
+        long left = assessment.faultsStillTolerated().orElseThrow();
+        String services = release(status) + (left < 0 ? "" : ServiceLines.of(status));
         if (isJson) {
             Json json = new Json(
                     "kingcobra.status",
@@ -187,29 +210,54 @@ public final class StatusCommand extends Subcommand {
                     left,
                     status.leader(),
                     status.historyId(),
-                    Lists.transform(status.replicas(), each -> replicaJson(each, record)),
-                    detections.all(),
-                    hasReadDetections,
-                    Lists.transform(shares, ShareJson::new),
+                    Lists.transform(status.replicas(), each -> replicaJson(each, snapshot.replicas())),
+                    topics.stream().flatMap(FindingJson::of).toList(),
+                    topics.stream()
+                            .filter(topic -> DETECTIONS.contains(topic.kind().scope()))
+                            .flatMap(FindingJson::of)
+                            .toList(),
+                    snapshot.readAt().isPresent(),
+                    Lists.transform(snapshot.shares(), ShareJson::new),
                     Lists.transform(status.openBreakers(), BreakerJson::new),
                     Stream.concat(services.lines(), notes.stream()).toList());
             out().print(JsonOutput.of(json) + "\n");
         } else {
-            printTable(out(), status, convicted);
+            printTable(out(), status, assessment.convictedVoters());
             out().print(services);
             notes.forEach(line -> out().print(SafeText.line(line) + "\n"));
             out().print(ready + " of " + status.replicas().size() + " ready; "
-                    + (tolerated < 0
-                            ? "the group needs " + status.size().responsive()
-                            : "faults still tolerated: " + left)
+                    + (left < 0 ? "the group needs " + status.size().responsive() : "faults still tolerated: " + left)
                     + "\n");
         }
-        if (tolerated < 0) {
-            return ExitCode.GROUP_FAILED;
-        }
-        return ready == status.replicas().size() && !advice.hasFindings() && convicted.isEmpty()
-                ? ExitCode.OK
-                : ExitCode.FOUND_WRONG;
+        return left < 0 ? ExitCode.GROUP_FAILED : assessment.hasOutage() ? ExitCode.FOUND_WRONG : ExitCode.OK;
+    }
+
+    /** The figures below the table. They judge nothing, because that is the job of the {@link Assessment}. */
+    private static Stream<String> facts(ConsoleSnapshot snapshot, GroupStatus status) {
+        return Streams.concat(
+                StorageUse.of(status, snapshot.shares()).lines().stream(),
+                ShareSection.of(snapshot).lines().stream(),
+                snapshot.parties().stream()
+                        .flatMap(state -> state.usage().stream())
+                        .map(usage -> PartyLines.of(usage, status)),
+                queues(snapshot.health()));
+    }
+
+    static Stream<String> queues(ServiceHealth health) {
+        return health.waiting().queues().stream()
+                .filter(queue -> queue.backlog().depth() > 0 && queue.warning().isEmpty())
+                .limit(QUEUES_SHOWN)
+                .map(queue -> "The queue " + queue.backlog().queue() + " has " + queue.contents() + ".");
+    }
+
+    /** Different releases are a finding. */
+    private static String release(GroupStatus status) {
+        List<Integer> releases = status.replicas().stream()
+                .flatMap(each -> each.report().stream())
+                .map(GroupStatus.SelfReport::release)
+                .distinct()
+                .toList();
+        return releases.size() == 1 ? Release.describe(releases.getFirst()) + ", at every replica that answered\n" : "";
     }
 
     private void checkOptions() throws UsageException {
@@ -246,42 +294,34 @@ public final class StatusCommand extends Subcommand {
         return Duration.ofMillis(Math.min(Integer.MAX_VALUE, timeoutMillis + 2 * longestPoll.toMillis()));
     }
 
-    /** The record is advice here, so a failure to read it is a note. */
-    private Optional<FaultRecord> readRecord(
-            GroupConfig config,
-            Identity identity,
-            GroupStatus status,
-            StatusDetections detections,
-            List<String> notes) {
+    /** A failure is a finding. The convictions count even if the services cannot be read. */
+    private ConsoleSnapshot read(GroupConfig config, Identity identity, ConsoleSnapshot unread) {
+        Optional<FaultRecord> record = Optional.empty();
         try (Client client = ReaderOptions.connect(config, identity, readTimeout())) {
-            FaultRecord record = client.faultRecord();
-            detections.addReplicas(record);
-            String party = config.chain().newest().parties().getOrDefault(client.key(), "");
-            try {
-                shares = ConsoleReader.readShares(client);
-                if (!config.chain().newest().parties().isEmpty()) {
-                    PartyState.usageFor(client).forEach(usage -> detections.addParty(usage, status));
-                }
-                detections.addServices(ServiceHealth.read(
-                        client::call,
-                        ConsoleSnapshot.byClient(client::call, ConsoleSnapshot.namesOf(config, party)),
-                        Instant.now()));
-                detections.addIdWindow(
-                        Lookups.find(client, new IdempotencyService.LookUpShortWindow())
-                                .orElse(Optional.empty()),
-                        Instant.now());
-                hasReadDetections = true;
-            } catch (ClientException | RefusedException e) {
-                notes.add("Warnings are not shown, because they could not be read: " + e.getMessage());
-            }
-            return Optional.of(record);
-        } catch (ClientNotPermittedException e) {
-            notes.add("Convictions are not shown, because the group serves only listed clients: specify a key with"
-                    + " --as NAME, after 'kingcobra govern permit NAME'.");
+            record = Optional.of(client.faultRecord());
+            Map<ClientId, String> parties = config.chain().newest().parties();
+            Map<ClientId, String> names = ConsoleSnapshot.byClient(
+                    client::call, ConsoleSnapshot.namesOf(config, parties.getOrDefault(client.key(), "")));
+            ServiceHealth health = ServiceHealth.read(client::call, names, Instant.now());
+            ConsoleSnapshot read = ConsoleSnapshot.ofHealth(
+                    client.groupId(),
+                    names,
+                    Optional.of(health.now()),
+                    record,
+                    health,
+                    ConsoleReader.readShares(client));
+            return config.chain()
+                    .newest()
+                    .authority()
+                    .filter(_ -> !parties.isEmpty())
+                    .map(authority -> read.withParties(
+                            new PartyState(authority, parties, PartyState.usageFor(client), List.of())))
+                    .orElse(read);
         } catch (ClientException | RefusedException e) {
-            notes.add("Convictions are not shown, because they could not be read: " + e.getMessage());
+            problem = Optional.of(Finding.ofFailure(e));
+            return ConsoleSnapshot.ofHealth(
+                    unread.group(), Map.of(), Optional.empty(), record, unread.health(), List.of());
         }
-        return Optional.empty();
     }
 
     private List<String> commandsOfSplit(GroupConfig config, GroupStatus status)

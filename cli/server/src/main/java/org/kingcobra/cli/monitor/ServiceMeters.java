@@ -28,12 +28,13 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.Finding;
+import org.kingcobra.console.Finding.Kind;
+import org.kingcobra.console.Finding.Owner;
+import org.kingcobra.console.Finding.Scope;
 import org.kingcobra.console.QuerySource;
 import org.kingcobra.console.QueueHealth;
 import org.kingcobra.console.ServiceHealth;
-import org.kingcobra.console.ServiceWarning;
-import org.kingcobra.console.ServiceWarning.Kind;
-import org.kingcobra.console.ServiceWarning.Owner;
 import org.kingcobra.console.WaitingWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +61,7 @@ final class ServiceMeters implements AutoCloseable {
             .setNameFormat("kingcobra-service-meters")
             .build());
 
-    private Optional<List<ServiceWarning>> warnings = Optional.empty();
+    private Optional<List<Finding>> warnings = Optional.empty();
     private WaitingWork waiting = WaitingWork.NONE;
     private boolean hasFailed;
     private volatile String text = "";
@@ -128,7 +129,7 @@ final class ServiceMeters implements AutoCloseable {
                 .description("1 if the warnings of the services are current")
                 .register(registry);
         warnings.ifPresent(all -> {
-            for (Kind kind : Kind.values()) {
+            for (Kind kind : Iterables.filter(List.of(Kind.values()), each -> each.scope() == Scope.SERVICES)) {
                 for (Owner owner : Owner.values()) {
                     bind(registry, kind, owner, all);
                 }
@@ -161,10 +162,10 @@ final class ServiceMeters implements AutoCloseable {
                 .register(registry);
     }
 
-    private static void bind(MeterRegistry registry, Kind kind, Owner owner, List<ServiceWarning> all) {
+    private static void bind(MeterRegistry registry, Kind kind, Owner owner, List<Finding> all) {
         Tags tags = Tags.of("kind", Ascii.toLowerCase(kind.name()), "owner", Ascii.toLowerCase(owner.name()));
         Multiset<Tags> series = HashMultiset.create();
-        for (ServiceWarning warning : Iterables.filter(all, each -> each.kind() == kind && each.owner() == owner)) {
+        for (Finding warning : Iterables.filter(all, each -> each.kind() == kind && each.owner() == owner)) {
             boolean isListed = owner != Owner.OTHER && series.size() < SUBJECTS_MAX;
             series.add(tags.and("evidence", warning.evidenceWord())
                     .and("subject", isListed ? SafeText.line(warning.name()) : "(see kingcobra status)")

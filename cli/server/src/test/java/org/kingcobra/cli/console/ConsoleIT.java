@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
@@ -49,6 +50,7 @@ import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.court.CourtCommands.Concede;
@@ -180,6 +182,17 @@ class ConsoleIT {
                 exchange(url, "GET /", own, "Cookie: " + cookie.group(1) + "x").startsWith("HTTP/1.1 401"));
     }
 
+    @Test
+    @Order(1)
+    void aNameThatIsSavedAfterTheStartIsFound() throws IOException {
+        assertEquals(200, status("GET /", "Host: " + url.getAuthority()));
+        config.keys().saveName("latecomer", ConsoleTown.key("latecomer"));
+        await(
+                "the new name",
+                () -> exchange(url, "GET /search?q=late&token=" + token, "Host: " + url.getAuthority())
+                        .contains("latecomer"));
+    }
+
     /** The status of a request that has the token. */
     private int status(String request, String... headers) throws IOException {
         String[] all = ObjectArrays.concat(headers, "Authorization: Bearer " + token);
@@ -205,12 +218,12 @@ class ConsoleIT {
                     "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
             resize(1_280);
             browser.get(printed.toString());
-            awaitText("h1", "Nobody is convicted or suspended.");
+            awaitText("#tolerance.good", "1 more fault tolerated");
             assertEquals(url.toString(), browser.getCurrentUrl());
             script("window.isFirstLoad = true");
 
             town.prove("mallory", "forgery", ConsoleTown.HOSTILE);
-            awaitText("h1", "1 participant is proven corrupt.");
+            awaitText("#proof", "1 key is suspended");
             awaitText("#proof .who", "<img src=//192.0.2.1/x onerror=document.title=1>\\u{202e}ecila");
             browser.findElement(By.cssSelector("#proof li a")).click();
             String verdict = "#" + script("return document.querySelector('.verdict[open]').id");
@@ -220,14 +233,14 @@ class ConsoleIT {
             // The new verdicts push the open one down, and into the fold.
             IntStream.range(0, 6).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
             town.client("alice").execute("question");
-            awaitText("h1", "1 replica and 7 participants are proven corrupt.");
+            awaitText("h1", "Proof: the group has not replaced the corrupt replica 3.");
+            awaitText("#proof .total", "8 convicted");
             assertEquals(before, topPixels(verdict), 0.5);
             assertEquals(true, script("return window.isFirstLoad && document.querySelector('" + verdict + "').open"));
             awaitText("#tolerance", "no further fault tolerated");
             awaitText("#replica-" + TAMPERED, "convicted");
             script("scrollTo(0, 0)");
-            browser.findElement(By.cssSelector("#proof a[href='#conviction-1']"))
-                    .click();
+            click("#proof a[href='#conviction-1']");
             assertEquals(
                     TAMPERED,
                     town.client("alice").faultRecord().convictions().get(0).replica());
@@ -290,7 +303,7 @@ class ConsoleIT {
         awaitPage("#trail", "<img src=");
     }
 
-    private void checkWarningsAndCharts() {
+    private void checkWarningsAndCharts() throws IOException {
         town.openMarket();
         town.client("authority").call(new Enroll(ConsoleTown.key("arbiter")));
         click(".brand a");
@@ -299,9 +312,23 @@ class ConsoleIT {
         awaitText("#rate figcaption", "envelopes/s");
         awaitText("#latency figcaption", "in ms");
         awaitPage("#stale-channel", "hall: last value");
+        checkThatStatusAgrees();
         click("#stale-channel a");
         awaitPage("#subject .axis", "21.4");
         awaitText("#subject .value", " ago");
+    }
+
+    /** The overview has a block for each kind of finding that {@code status} reports. */
+    private void checkThatStatusAgrees() throws IOException {
+        CommandRun status = CommandRun.of(
+                "status", "--json", "--timeout-ms=60000", "--config=" + folder.resolve(GroupConfig.FILE_NAME));
+        List<String> kinds =
+                new ObjectMapper().readTree(status.out()).path("findings").findValuesAsText("kind");
+        assertTrue(kinds.containsAll(List.of("convicted_voter", "suspended_key", "stale_channel")), status::toString);
+        // A busy machine can make a replica lag for a moment.
+        kinds.stream()
+                .filter(kind -> !kind.equals("unready_replica"))
+                .forEach(kind -> awaitText("#summary [id^=" + kind.replace('_', '-') + "]", " "));
     }
 
     /** The page follows the case to its verdict, and keeps what the reader is typing. */
@@ -337,7 +364,8 @@ class ConsoleIT {
         awaitText(".stale #banner", "The group does not answer.");
         awaitText("#subject dl", "conceded by the accused");
         click(".brand a");
-        awaitText("h1", "1 replica and 7 participants are proven corrupt.");
+        awaitText("#proof .total", "8 convicted");
+        awaitText("h1", "Too many voters are not ready");
         awaitText(".stale #banner", "The group does not answer.");
         console.interrupt();
         console.join();

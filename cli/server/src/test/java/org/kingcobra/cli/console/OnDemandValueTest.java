@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.console.Finding;
 
 /** The pace of reads and the marking of stale values, with a clock and an executor that the test drives. */
 class OnDemandValueTest {
@@ -60,7 +61,8 @@ class OnDemandValueTest {
         isDown = true;
         reads.remove().run();
         assertEquals(
-                new OnDemandValue.Latest<>(Optional.of(1), Optional.of("java.lang.IllegalStateException: down")),
+                new OnDemandValue.Latest<>(
+                        Optional.of(1), Optional.of(Finding.ofFailure(new IllegalStateException("down")))),
                 value.latest());
         isDown = false;
         askAfter(2);

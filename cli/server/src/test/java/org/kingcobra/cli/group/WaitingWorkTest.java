@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,10 +32,13 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.console.Assessment;
+import org.kingcobra.console.Assessment.Topic;
 import org.kingcobra.console.ConsolePage;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.ConsoleTown;
-import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.Finding;
+import org.kingcobra.console.Finding.Scope;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.Disputes;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -105,18 +109,34 @@ class WaitingWorkTest {
         return Instant.ofEpochMilli(group.agreedTimeMicros() / 1_000);
     }
 
+    private List<Topic> topics(ConsoleSnapshot snapshot) {
+        return new Assessment(snapshot, Optional.empty())
+                .topics().stream()
+                        .filter(topic -> topic.kind().scope() == Scope.SERVICES)
+                        .toList();
+    }
+
     private List<String> status() {
-        List<String> lines = new ArrayList<>();
-        new StatusDetections(lines::add).addServices(ServiceHealth.read(alice::call, Map.of(), now()));
-        return lines;
+        ConsoleSnapshot snapshot = ConsoleSnapshot.read(alice, Map.of(alice.id(), "alice"), now());
+        return Stream.concat(
+                        StatusCommand.queues(snapshot.health()),
+                        topics(snapshot).stream().flatMap(Topic::lines))
+                .toList();
     }
 
     private void assertShown(String kind, String service, String reason) {
-        StatusDetections json = new StatusDetections(line -> {});
-        json.addServices(ServiceHealth.read(alice::call, Map.of(), now()));
+        Finding first = topics(ConsoleSnapshot.read(alice, Map.of(), now()))
+                .getFirst()
+                .findings()
+                .getFirst();
         assertEquals(
-                new StatusDetections.Detection(kind, service, service, "none", reason),
-                json.all().get(0));
+                List.of(kind, service, service, "none", reason),
+                List.of(
+                        Ascii.toLowerCase(first.kind().name()),
+                        first.subject(),
+                        first.name(),
+                        first.evidenceWord(),
+                        first.reason()));
         assertTrue(status().get(0).contains("(" + service + ": " + reason + ")"), status()::toString);
         String page = ConsolePage.html(ConsoleSnapshot.read(alice, Map.of(alice.id(), "alice"), now()), List.of());
         assertTrue(page.contains("<li>" + service + ": " + reason + "</li>"));

@@ -30,8 +30,8 @@ import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.console.Finding;
 import org.kingcobra.console.ServiceHealth;
-import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.testing.Programs;
 
 /** Runs {@code promtool test rules} on docs/deploy/alerts.yaml, with ten minutes of a group's metrics. */
@@ -440,12 +440,12 @@ class AlertRulesTest {
     @CsvSource({
         "1, KeySuspended@x MemberAlarmed@x SensorEquivocated@x SensorAlarmed@x SensorSilent@x SensorDrifts@x DetectionOff@x"
                 + " StaleChannel@x TypeWithoutSellers@x SilentArbiters@x WorkKeepsFailing@x WorkOverdue@x CaseWaits@x"
-                + " QueueBacklog@x",
+                + " QueueBacklog@x AssetUnbalanced@x RequestIdsForgotten@x",
         "4, ''"
     })
     void eachKindOfWarningHasAnAlertThatOneReplicaOfFourCannotRaise(int scraped, String alerts) throws Exception {
         group("kingcobra", "ready ".repeat(scraped), "");
-        services(0, () -> ServiceMetersTest.withWarnings(ServiceWarning.Kind.values()));
+        services(0, () -> ServiceMetersTest.withWarnings(Finding.Kind.values()));
         IntStream.range(1, scraped).forEach(id -> services(id, ServiceMetersTest::withWarnings));
         assertFiring(".+", alerts);
     }

@@ -49,7 +49,7 @@ import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardGroup;
-import org.kingcobra.console.ServiceWarning;
+import org.kingcobra.console.Finding;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -132,7 +132,7 @@ class RunningGroupIT {
                     Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));
             assertNamesAreReal(scraped + scrapeOfAParty(metrics) + "\n"
                     + ServiceMetersTest.scrape(() -> ServiceMetersTest.withWaitingWork("shop"))
-                    + ServiceMetersTest.scrape(() -> ServiceMetersTest.withWarnings(ServiceWarning.Kind.values())));
+                    + ServiceMetersTest.scrape(() -> ServiceMetersTest.withWarnings(Finding.Kind.values())));
 
             int leader = (int) metrics.level(ReplicaMetrics.Level.LEADER);
             assertEquals(0, metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS));

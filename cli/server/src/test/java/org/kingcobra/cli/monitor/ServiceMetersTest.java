@@ -28,9 +28,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.console.Finding;
 import org.kingcobra.console.QueueHealth;
 import org.kingcobra.console.ServiceHealth;
-import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.console.WaitingWork;
 import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.WaitingCases;
@@ -64,12 +64,10 @@ class ServiceMetersTest {
         return Instant.ofEpochMilli(harness.agreedTimeMicros() / 1_000);
     }
 
-    static ServiceHealth withWarnings(ServiceWarning.Kind... kinds) {
-        List<ServiceWarning> warnings = Stream.of(kinds)
-                .map(kind -> new ServiceWarning(kind, "x", "x", ServiceWarning.Owner.NAMED, Optional.empty(), ""))
-                .toList();
-        return new ServiceHealth(
-                Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), WaitingWork.NONE, warnings);
+    static ServiceHealth withWarnings(Finding.Kind... kinds) {
+        List<Finding> warnings =
+                Stream.of(kinds).map(kind -> Finding.about(kind, "x", "")).toList();
+        return ServiceHealth.of(WaitingWork.NONE, warnings);
     }
 
     /** Each of the services has two overdue timers, of which one fails, and a waiting case. A queue has an item. */
@@ -86,10 +84,9 @@ class ServiceMetersTest {
                 cases,
                 List.of(new QueueHealth(
                         new QueueBacklog("jobs", ClientId.AUTHORITY, /* isOfStaff= */ true, 1, 0, 0, Optional.empty()),
-                        ServiceWarning.Owner.NAMED,
+                        Finding.Owner.NAMED,
                         Optional.empty())));
-        return new ServiceHealth(
-                Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), waiting, List.of());
+        return ServiceHealth.of(waiting, List.of());
     }
 
     static String scrape(Supplier<ServiceHealth> health) {
@@ -245,10 +242,10 @@ class ServiceMetersTest {
     @CsvSource({"LAGGING, 0", "SLOW_DISK, 100"})
     void aReplicaThatLagsOrHasAHungDiskKeepsItsLastFindings(Health health, long pendingSyncSeconds) {
         try (ServiceMeters meters = new ServiceMeters()) {
-            meters.refresh(0, Health.SLOW_DISK, 0, () -> withWarnings(ServiceWarning.Kind.ALARMED_SENSOR));
+            meters.refresh(0, Health.SLOW_DISK, 0, () -> withWarnings(Finding.Kind.ALARMED_SENSOR));
             String before = meters.scrape();
             assertTrue(before.contains("alarmed_sensor"));
-            meters.refresh(0, health, pendingSyncSeconds, () -> withWarnings(ServiceWarning.Kind.STALE_CHANNEL));
+            meters.refresh(0, health, pendingSyncSeconds, () -> withWarnings(Finding.Kind.STALE_CHANNEL));
             assertEquals(before.replace("readable{replica=\"0\"} 1", "readable{replica=\"0\"} 0"), meters.scrape());
         }
     }

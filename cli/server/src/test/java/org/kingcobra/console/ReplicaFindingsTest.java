@@ -1,4 +1,4 @@
-package org.kingcobra.cli.group;
+package org.kingcobra.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.EvidenceClass;
@@ -23,11 +25,9 @@ import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.status.Split;
-import org.kingcobra.console.ServiceHealth;
-import org.kingcobra.console.ServiceWarning;
-import org.kingcobra.console.WaitingWork;
+import org.kingcobra.console.Assessment.Topic;
 
-class StatusAdviceTest {
+class ReplicaFindingsTest {
     private static final Digest ONE = Digest.of(new byte[] {1});
     private static final Digest OTHER = Digest.of(new byte[] {2});
 
@@ -71,21 +71,34 @@ class StatusAdviceTest {
                 replicas.size(), Identities.generate().id(), "", "host:1", true, false, health, report, ""));
     }
 
+    private Assessment assess(Finding... ofServices) {
+        ServiceHealth health = ServiceHealth.of(WaitingWork.NONE, List.of(ofServices));
+        ConsoleSnapshot snapshot = ConsoleSnapshot.ofHealth(
+                ONE, Map.of(), Optional.of(Instant.EPOCH), Optional.empty(), health, List.of());
+        return new Assessment(snapshot.withStatus(new GroupStatus(replicas), Optional.empty()), Optional.empty());
+    }
+
+    private List<String> lines(Finding... ofServices) {
+        return assess(ofServices).topics().stream().flatMap(Topic::lines).toList();
+    }
+
     private void assertFinds(String... parts) {
-        StatusAdvice advice = new StatusAdvice(new GroupStatus(replicas), Optional.empty());
-        assertTrue(advice.hasFindings());
-        Stream.of(parts).forEach(part -> assertTrue(advice.lines().get(0).contains(part), advice.lines()::toString));
+        assertTrue(assess().hasOutage());
+        ConsolePageTest.assertHas(lines().getFirst(), parts);
     }
 
     @Test
-    void aSoundGroupIsAskedOnlyToNameItsHistory() {
+    void aSoundGroupHasNoFinding() {
         add(4, Health.READY, ONE, ONE);
+        assertEquals(List.of(), lines());
+    }
 
-        StatusAdvice advice = new StatusAdvice(new GroupStatus(replicas), Optional.empty());
-
-        assertFalse(advice.hasFindings());
-        assertTrue(advice.lines().get(0).contains("history: " + ONE));
-        assertEquals(List.of(), new StatusAdvice(new GroupStatus(replicas), Optional.of(ONE)).lines());
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "READY")
+    void eachReplicaThatIsNotReadyIsAnOutage(Health health) {
+        add(3, Health.READY, ONE, ONE);
+        add(1, health, ONE, ONE);
+        assertFinds("replica 3");
     }
 
     @Test
@@ -98,14 +111,12 @@ class StatusAdviceTest {
         breakers = new BreakerStatus(List.of(invented, invented), Optional.empty(), List.of(declined));
         add(1, Health.READY, ONE, ONE);
 
-        StatusAdvice advice = new StatusAdvice(new GroupStatus(replicas), Optional.of(ONE));
-
-        assertFalse(advice.hasFindings());
+        assertFalse(assess().hasOutage());
         assertLinesMatch(
                 List.of(
                         ".*Plan of the service loans, for all clients.*govern set breakersLiftedUpToBatch=5.*",
                         "replica 3: a fast read has hung in the handler Forecast\\p{Print}*"),
-                advice.lines());
+                lines());
     }
 
     @Test
@@ -125,9 +136,10 @@ class StatusAdviceTest {
 
         assertLinesMatch(
                 List.of(
+                        "replicas 2, 3: not ready, .*",
                         "replica 2: its event loop has stalled .*",
                         "replica 3: downloading a snapshot, 512 of about 4,096 MiB. Wait, .*"),
-                new StatusAdvice(new GroupStatus(replicas), Optional.of(ONE)).lines());
+                lines());
     }
 
     @Test
@@ -137,10 +149,7 @@ class StatusAdviceTest {
         add(1, Health.SLOW_DISK, ONE, ONE);
 
         assertFinds("replica 3", "slow or hangs");
-        assertTrue(new StatusAdvice(new GroupStatus(replicas), Optional.of(ONE))
-                .lines()
-                .get(1)
-                .startsWith("replica 3: batches missing from its history: 40"));
+        assertTrue(lines().get(1).startsWith("replica 3: batches missing from its history: 40"));
     }
 
     @Test
@@ -174,29 +183,22 @@ class StatusAdviceTest {
         add(1, Health.READY, ONE, ONE);
         distrusted = List.of();
         add(3, Health.READY, ONE, ONE);
-        List<ServiceWarning> keys = Stream.of(EvidenceClass.PROOF, EvidenceClass.STATISTICAL)
-                .map(evidence -> new ServiceWarning(
-                        ServiceWarning.Kind.SUSPENDED_KEY,
+        Finding[] keys = Stream.of(EvidenceClass.PROOF, EvidenceClass.STATISTICAL)
+                .map(evidence -> new Finding(
+                        Finding.Kind.SUSPENDED_KEY,
                         "ab",
                         "eve",
-                        ServiceWarning.Owner.NAMED,
+                        Finding.Owner.NAMED,
                         Optional.of(evidence),
-                        "fraud"))
-                .toList();
-        List<String> lines = new ArrayList<>();
-        StatusDetections detections = new StatusDetections(line -> lines.add(line.substring(0, line.indexOf('.'))));
-        detections.addServices(new ServiceHealth(
-                Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), WaitingWork.NONE, keys));
-        detections.addTestimony(new GroupStatus(replicas), List.of());
+                        "fraud",
+                        Optional.empty()))
+                .toArray(Finding[]::new);
         assertEquals(
                 List.of(
+                        "Testimony: replicas [0] have seen replica 1 misbehave since their start",
                         "Proof: 1 key is suspended (eve for fraud)",
-                        "Statistics: 1 key is suspended (eve for fraud)",
-                        "Testimony: replicas [0] have seen replica 1 misbehave since their start"),
-                lines);
-        assertEquals(
-                List.of("proof", "statistics", "testimony"),
-                Lists.transform(detections.all(), StatusDetections.Detection::evidence));
+                        "Statistics: 1 key is suspended (eve for fraud)"),
+                Lists.transform(lines(keys), line -> line.substring(0, line.indexOf('.'))));
     }
 
     @Test
@@ -204,7 +206,7 @@ class StatusAdviceTest {
         add(3, Health.READY, ONE, ONE);
         unreachable = List.of(0);
         add(1, Health.READY, ONE, ONE);
-        assertFalse(new StatusAdvice(new GroupStatus(replicas), Optional.empty()).hasFindings());
+        assertFalse(assess().hasOutage());
 
         add(1, Health.READY, ONE, ONE);
         assertFinds("replica 0: it runs, but replicas 3, 4 cannot reach it", "govern move 0");

@@ -1,4 +1,4 @@
-package org.kingcobra.cli.group;
+package org.kingcobra.console;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
@@ -15,11 +15,10 @@ import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.status.ShareForecast;
-import org.kingcobra.console.ShareSection;
-import org.kingcobra.mac.Ledger;
+import org.kingcobra.console.Finding.Kind;
 
-/** The lines of {@code status} that say how full the services and the disks are. */
-final class StorageLines {
+/** How full the services and the disks are, by the replicas' reports: the lines of {@code status}, and the findings. */
+public record StorageUse(List<String> lines, List<Finding> findings) {
     /** One client alone is refused at half of a capacity. */
     private static final int SERVICE_PERCENT = 40;
 
@@ -28,28 +27,16 @@ final class StorageLines {
     /** All histories fill at the same time, and then stop the group. */
     private static final int HISTORY_PERCENT = 80;
 
-    private StorageLines() {}
-
     /** The shares are empty if they could not be read. */
-    static List<String> of(GroupStatus status, List<ShareForecast> shares) {
+    public static StorageUse of(GroupStatus status, List<ShareForecast> shares) {
         SortedMap<Integer, SortedMap<String, Usage>> byReplica = new TreeMap<>();
         status.replicas()
                 .forEach(member -> member.report()
                         .map(GroupStatus.SelfReport::storage)
                         .filter(stores -> !stores.isEmpty())
                         .ifPresent(stores -> byReplica.put(member.id(), stores)));
-        boolean hasLedger = status.replicas().stream()
-                        .filter(GroupStatus.MemberStatus::votes)
-                        .flatMap(voter -> voter.report().stream())
-                        .filter(report -> report.services().stream()
-                                .anyMatch(service -> service.name().equals(Ledger.NAME)))
-                        .count()
-                > status.size().f();
         boolean isForecast = !shares.isEmpty() && !shares.get(0).share().equals(ShareForecast.OPEN_GROUP);
-        return Stream.concat(
-                        of(byReplica, status::votes, isForecast).stream(),
-                        new ShareSection(shares, hasLedger).lines().stream())
-                .toList();
+        return of(byReplica, status::votes, isForecast);
     }
 
     /**
@@ -57,32 +44,32 @@ final class StorageLines {
      *
      * @param isForecast whether the forecasts replace the advice on stores that only the group's limit binds
      */
-    static List<String> of(
+    static StorageUse of(
             SortedMap<Integer, SortedMap<String, Usage>> byReplica, Predicate<Integer> votes, boolean isForecast) {
         long voters = byReplica.keySet().stream().filter(votes).count();
         ListMultimap<String, Usage> reports =
                 MultimapBuilder.treeKeys().arrayListValues().build();
         List<String> disks = new ArrayList<>();
         List<String> historyDisks = new ArrayList<>();
-        List<String> advice = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         byReplica.forEach((replicaId, stores) -> stores.forEach((name, usage) -> {
+            String replica = "replica " + replicaId;
             if (name.equals(ReplicaMetrics.HISTORY_FILE_SYSTEM)) {
-                historyDisks.add("replica " + replicaId + " " + describe(usage));
+                historyDisks.add(replica + " " + describe(usage));
                 if (usage.percent() >= HISTORY_PERCENT) {
-                    advice.add("replica " + replicaId + ": its history disk is " + usage.percent()
-                            + " % full, and the replica stops voting when it is full. Enlarge it, or set"
-                            + " --history-max-size.");
+                    String reason =
+                            replica + ": its history disk is " + usage.percent() + " % full, and the replica stops"
+                                    + " voting when it is full. Enlarge it, or set --history-max-size.";
+                    found.add(Finding.about(Kind.FILLING_DISK, replica, reason));
                 }
-                return;
-            } else if (!name.equals(ReplicaMetrics.FILE_SYSTEM)) {
-                if (votes.test(replicaId)) {
-                    reports.put(name, usage);
+            } else if (name.equals(ReplicaMetrics.FILE_SYSTEM)) {
+                disks.add(replica + " " + describe(usage));
+                if (usage.percent() >= DISK_PERCENT) {
+                    String reason = replica + ": its disk is " + usage.percent() + " % full. Enlarge it.";
+                    found.add(Finding.about(Kind.FILLING_DISK, replica, reason));
                 }
-                return;
-            }
-            disks.add("replica " + replicaId + " " + describe(usage));
-            if (usage.percent() >= DISK_PERCENT) {
-                advice.add("replica " + replicaId + ": its disk is " + usage.percent() + " % full. Enlarge it.");
+            } else if (votes.test(replicaId)) {
+                reports.put(name, usage);
             }
         }));
         List<Usage> wholes = reports.get(ReplicaMetrics.ALL_SERVICES);
@@ -93,18 +80,16 @@ final class StorageLines {
             if (2L * all.size() > voters && (median.bytes() > 0 || name.equals(ReplicaMetrics.ALL_SERVICES))) {
                 services.add(name + " " + describe(median));
                 if (median.percent() >= SERVICE_PERCENT && median.capacityBytes() < forecastBytes) {
-                    advice.add(name + ": " + median.percent()
-                            + " % full, and a single client can use only about half of the capacity. See"
-                            + " docs/explanation/performance.md.");
+                    String reason =
+                            name + ": " + median.percent() + " % full, and a single client can use only about half"
+                                    + " of the capacity. See docs/explanation/performance.md.";
+                    found.add(Finding.about(Kind.FILLING_STORE, name, reason));
                 }
             }
         });
-        return Streams.concat(
-                        line("stored: ", services),
-                        line("disks: ", disks),
-                        line("history disks: ", historyDisks),
-                        advice.stream())
-                .toList();
+        Stream<String> lines = Streams.concat(
+                line("stored: ", services), line("disks: ", disks), line("history disks: ", historyDisks));
+        return new StorageUse(lines.toList(), found);
     }
 
     private static Usage median(Collection<Usage> all) {

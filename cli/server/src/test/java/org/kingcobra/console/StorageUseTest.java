@@ -1,4 +1,4 @@
-package org.kingcobra.cli.group;
+package org.kingcobra.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,12 +7,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.status.ReplicaMetrics;
 
-class StorageLinesTest {
+class StorageUseTest {
     private static final long GIB = 1L << 30;
+
+    private static List<String> lines(
+            SortedMap<Integer, SortedMap<String, Usage>> reports, Predicate<Integer> votes, boolean isForecast) {
+        StorageUse use = StorageUse.of(reports, votes, isForecast);
+        return Stream.concat(use.lines().stream(), use.findings().stream().map(Finding::reason))
+                .toList();
+    }
 
     @Test
     void aFaultyReplicaAndItsStandbysNeitherHideAFullServiceNorInventOne() {
@@ -38,7 +47,7 @@ class StorageLinesTest {
                         "disks: replica 3 90 % of 10 GiB",
                         "replica 3: its disk is 90 % full. Enlarge it.",
                         "orders: 50 % full, and a single client can use only about half of the capacity. See docs/explanation/performance.md."),
-                StorageLines.of(reports, id -> id < 4, /* isForecast= */ false));
+                lines(reports, id -> id < 4, /* isForecast= */ false));
     }
 
     @Test
@@ -48,7 +57,7 @@ class StorageLinesTest {
                 0,
                 ImmutableSortedMap.of(
                         ReplicaMetrics.ALL_SERVICES, half, "ledger", half, "small", new Usage(GIB, 2 * GIB)));
-        List<String> lines = StorageLines.of(reports, id -> true, /* isForecast= */ true);
+        List<String> lines = lines(reports, id -> true, /* isForecast= */ true);
         assertEquals(
                 List.of("stored", "small"),
                 lines.stream().map(line -> line.substring(0, line.indexOf(':'))).toList());
@@ -63,6 +72,6 @@ class StorageLinesTest {
                 List.of(
                         "history disks: replica 2 80 % of 10 GiB",
                         "replica 2: its history disk is 80 % full, and the replica stops voting when it is full. Enlarge it, or set --history-max-size."),
-                StorageLines.of(byReplica, id -> false, /* isForecast= */ false));
+                lines(byReplica, id -> false, /* isForecast= */ false));
     }
 }

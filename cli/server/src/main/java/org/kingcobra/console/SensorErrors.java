@@ -1,0 +1,111 @@
+package org.kingcobra.console;
+
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.ConsoleSnapshot.ChannelState;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusedValue;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.GetReading;
+import org.kingcobra.fusion.service.Reading;
+import org.kingcobra.fusion.service.SensorRecord;
+
+/** Says in which direction a sensor errs, and by how much. Each reading takes a query, so it shows few sensors and rounds. */
+record SensorErrors(Client client, KeyNames names) {
+    static final int SHOWN = 4;
+    static final int ROUNDS = 16;
+
+    /** The readings of one sensor in some of its channels. */
+    Optional<Section> sectionOf(ClientId key, List<String> channels) {
+        return section(channels.stream()
+                .limit(SHOWN)
+                .flatMap(name -> ChannelState.read(client, new GetLatest(name, ROUNDS, Optional.empty())).stream())
+                .flatMap(channel -> cards(
+                        channel,
+                        index -> channel.sensors().config().sensor(index).id().equals(key))));
+    }
+
+    /** The readings of a channel's worst sensors. */
+    Optional<Section> sectionOf(ChannelState channel) {
+        List<SensorRecord> records = channel.sensors().records();
+        return section(cards(
+                channel,
+                index -> records.get(index).contract().score() > 0
+                        || records.get(index).drift().isDrifting()));
+    }
+
+    private static Optional<Section> section(Stream<Html> cards) {
+        List<Html> all = cards.toList();
+        String lead = "The line is one sensor's reading, and the band has the bounds on which the sensors agree.";
+        return Optional.of(
+                        new Section("readings", "Readings", lead, Html.of("<div class='pair'>{}</div>", all.stream())))
+                .filter(_ -> !all.isEmpty());
+    }
+
+    private Stream<Html> cards(ChannelState channel, Predicate<Integer> isShown) {
+        return SensorSection.worstFirst(channel).filter(isShown).limit(SHOWN).map(index -> card(channel, index));
+    }
+
+    private Html card(ChannelState channel, int index) {
+        FusionConfig config = channel.sensors().config();
+        ChannelRules.Unit unit = config.rules().unit();
+        List<ClosedRound> rounds = channel.rounds().stream()
+                .filter(round -> round.value().isPresent())
+                .limit(ROUNDS)
+                .toList();
+        List<CompletableFuture<Answer<Reading>>> answers = rounds.stream()
+                .map(round -> client.submit(new GetReading(
+                        config.channel(), config.digest(), config.sensor(index).id(), round.round())))
+                .toList();
+        List<TimeChart.Point> points = new ArrayList<>();
+        List<BigDecimal> errors = new ArrayList<>();
+        for (int i = 0; i < rounds.size(); i++) {
+            FusedValue agreed = rounds.get(i).value().orElseThrow();
+            Instant time = rounds.get(i).time();
+            answers.get(i).join().value().ifPresent(reading -> {
+                BigDecimal middle = unit.decimal(reading.lo() + reading.hi()).divide(BigDecimal.TWO);
+                points.add(new TimeChart.Point(time, agreed.lower(), middle, agreed.upper()));
+                errors.add(middle.subtract(agreed.estimate()));
+            });
+        }
+        return Html.of(
+                "<div class='card'><h3>{} in {}</h3><p class='value'>{}{}<small>{}</small></p>{}</div>",
+                new SensorSection.Row(channel.sensors(), index, names).title(),
+                names.link(ChannelPage.path(config.channel()), config.channel()),
+                side(errors, 1, unit),
+                side(errors, -1, unit),
+                "It has a reading in " + errors.size() + " of the last " + Html.count(rounds.size(), "round")
+                        + " with a value.",
+                SensorSection.chart("Reading and bounds", points, config.rules()));
+    }
+
+    /** The median of the errors in one direction. */
+    private static Optional<Html> side(List<BigDecimal> errors, int sign, ChannelRules.Unit unit) {
+        List<BigDecimal> sizes = errors.stream()
+                .filter(error -> error.signum() == sign)
+                .map(BigDecimal::abs)
+                .sorted()
+                .toList();
+        return sizes.stream()
+                .skip(sizes.size() / 2)
+                .findFirst()
+                .map(median -> Html.of(
+                        "<span class='sentence'><b>{}</b> <bdi>{}</bdi> too {} in {}</span>",
+                        Html.number(median),
+                        unit.name(),
+                        sign > 0 ? "high" : "low",
+                        Html.count(sizes.size(), "round")));
+    }
+}
