@@ -25,16 +25,11 @@ record AccountSections(Client client, KeyNames names, Amounts amounts, ClientId 
     private static final List<String> HOLD_COLUMNS = List.of("Hold", "From", "For", "Amount");
 
     /** A section that would be empty is left out. The payments are those before a number, or with 0 the newest. */
-    List<Section> read(Balance balance, long before) {
+    Stream<Optional<Section>> read(Balance balance, long before) {
         List<Coin> coins = client.call(new HoldingsOf(key).in(asset));
-        Section free = new Section(
-                "coins",
-                "Coins",
-                balance.isFrozen() ? "They are frozen." : "Those that are not in escrow.",
-                new MoneyPages(client, names, amounts).chips(coins, asset, 0));
-        return Stream.of(holds(), payments(before), Optional.of(free).filter(_ -> !coins.isEmpty()))
-                .flatMap(Optional::stream)
-                .toList();
+        String lead = balance.isFrozen() ? "They are frozen." : "Those that are not in escrow.";
+        Html chips = new MoneyPages(client, names, amounts).chips(coins, asset, 0);
+        return Stream.of(holds(), payments(before), Section.of(coins, "coins", "Coins", lead, chips));
     }
 
     private Optional<Section> holds() {
@@ -47,8 +42,7 @@ record AccountSections(Client client, KeyNames names, Amounts amounts, ClientId 
                 + (rows.size() < LedgerQueries.PAGE_PAYMENTS
                         ? ""
                         : " Each side lists its first " + LedgerQueries.PAGE_PAYMENTS + ".");
-        return Optional.of(new Section("holds", "Holds", lead, Html.table(HOLD_COLUMNS, rows)))
-                .filter(_ -> !rows.isEmpty());
+        return Section.of(rows, "holds", "Holds", lead, Html.table(HOLD_COLUMNS, rows));
     }
 
     private List<Object> cells(EscrowState hold) {
@@ -74,10 +68,7 @@ record AccountSections(Client client, KeyNames names, Amounts amounts, ClientId 
                 "payments",
                 amounts.hasSeveral() ? "Payments in " + asset : "Payments",
                 "Newest first. The balance after each includes money in escrow. The ledger keeps payments for a limited time.",
-                Html.of(
-                        "{}{}",
-                        new MoneySection(names, amounts).payments(page.payments(), Optional.of(key), balances),
-                        Html.pager(
-                                AssetPages.path(key, asset), before, page.next().orElse(0L)))));
+                new MoneySection(names, amounts)
+                        .payments(page, Optional.of(key), balances, AssetPages.path(key, asset), before)));
     }
 }

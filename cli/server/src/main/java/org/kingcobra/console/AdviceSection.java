@@ -22,13 +22,9 @@ record AdviceSection(CourtState court, KeyNames names) {
         List<Html> cards = Stream.of(merit(), notes(), obstructions())
                 .flatMap(Optional::stream)
                 .toList();
-        return cards.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Section(
-                        "advice",
-                        "Advice",
-                        "Nothing here is an accusation, and nothing here has a consequence. It only helps buyers to choose a seller.",
-                        Html.of("<div class='kinds'>{}</div>", cards.stream())));
+        String lead =
+                "Nothing here is an accusation, and nothing here has a consequence. It only helps buyers to choose a seller.";
+        return Section.of(cards, "advice", "Advice", lead, Html.of("<div class='kinds'>{}</div>", cards.stream()));
     }
 
     private Optional<Html> merit() {

@@ -64,54 +64,47 @@ record AssetPages(Client client, KeyNames names) {
     }
 
     static String path(String asset) {
-        return "/asset?name=" + URLEncoder.encode(asset, StandardCharsets.UTF_8);
+        return "/asset?name=" + encoded(asset);
     }
 
     /** The page of an account in an asset. */
     static String path(ClientId key, String asset) {
-        return KeyNames.path(key) + "?asset=" + URLEncoder.encode(asset, StandardCharsets.UTF_8);
+        return KeyNames.path(key) + "?asset=" + encoded(asset);
     }
 
     Optional<Detail> all(Optional<String> after) {
-        return Lookups.find(client, new ListAssets(after))
-                .map(page -> new Detail(
-                        "Assets",
-                        Html.heading("Ledger", "Assets"),
-                        List.of(new Section(
-                                "assets",
-                                "Assets",
-                                "In the order of their names. Each links to its supply and payments.",
-                                Html.of(
-                                        "{}{}",
-                                        Html.table(
-                                                List.of("Asset", "Issuer", "Cap"),
-                                                page.stream()
-                                                        .map(asset -> List.<Object>of(
-                                                                names.link(path(asset.name()), asset.name()),
-                                                                names.of(asset.issuer()),
-                                                                cap(asset)))
-                                                        .toList()),
-                                        pager("/assets", page))))));
+        return Lookups.find(client, new ListAssets(after)).map(page -> {
+            Html table = Html.table(List.of("Asset", "Issuer", "Cap"), Lists.transform(page, this::cells));
+            String lead = "In the order of their names. Each links to its supply and payments.";
+            Section list = new Section("assets", "Assets", lead, Html.of("{}{}", table, pager("/assets", page)));
+            return new Detail("Assets", Html.heading("Ledger", "Assets"), List.of(list));
+        });
+    }
+
+    private List<Object> cells(Asset asset) {
+        return List.of(names.link(path(asset.name()), asset.name()), names.of(asset.issuer()), cap(asset));
     }
 
     private static String cap(Asset asset) {
         return asset.cap() == Long.MAX_VALUE ? "none" : Amounts.text(asset.cap(), asset);
     }
 
-    private static Html pager(String path, List<Asset> page) {
-        return Html.of(
-                "{}",
-                lastIfFull(page)
-                        .map(last -> Html.of(
-                                "<p class='pager'><a rel='next' href='{}?after={}'>Next</a>{}</p>",
-                                path,
-                                URLEncoder.encode(last, StandardCharsets.UTF_8),
-                                afterPartyOf(last)
-                                        .map(cursor -> Html.of(
-                                                "<a href='{}?after={}'>Skip the assets of {}</a>",
-                                                path,
-                                                URLEncoder.encode(cursor, StandardCharsets.UTF_8),
-                                                partyOf(last))))));
+    private static Optional<Html> pager(String path, List<Asset> page) {
+        return lastIfFull(page)
+                .map(last -> Html.of(
+                        "<p class='pager'><a rel='next' href='{}?after={}'>Next</a>{}</p>",
+                        path,
+                        encoded(last),
+                        afterPartyOf(last)
+                                .map(cursor -> Html.of(
+                                        "<a href='{}?after={}'>Skip the assets of {}</a>",
+                                        path,
+                                        encoded(cursor),
+                                        partyOf(last)))));
+    }
+
+    private static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
     /** The payments are those before a number, or with 0 the newest. */
@@ -119,41 +112,27 @@ record AssetPages(Client client, KeyNames names) {
         return Lookups.find(client, new LookUpAsset(name)).map(asset -> {
             MoneySection money = new MoneySection(names, new Amounts(Map.of(name, asset), true));
             PaymentPage page = client.call(new RecentPayments(Optional.empty(), before).in(name));
-            return new Detail(
-                    name,
-                    Html.of(
-                            "{}{}",
-                            Html.heading(
-                                    "Asset",
-                                    name,
-                                    Html.of("issuer: {}", names.of(asset.issuer())),
-                                    "cap: " + cap(asset)),
-                            money.figures(client.call(new TotalSupply().in(name)), name)),
-                    List.of(new Section(
-                            "payments",
-                            "Payments",
-                            "Those that this key may see, newest first.",
-                            Html.of(
-                                    "{}{}",
-                                    money.payments(page.payments(), Optional.empty(), Map.of()),
-                                    Html.pager(path(name), before, page.next().orElse(0L))))));
+            Html head = Html.of(
+                    "{}{}",
+                    Html.heading("Asset", name, Html.of("issuer: {}", names.of(asset.issuer())), "cap: " + cap(asset)),
+                    money.figures(client.call(new TotalSupply().in(name)), name));
+            Html payments = money.payments(page, Optional.empty(), Map.of(), path(name), before);
+            String lead = "Those that this key may see, newest first.";
+            return new Detail(name, head, List.of(new Section("payments", "Payments", lead, payments)));
         });
     }
 
     /** One page of a holder's accounts. */
-    Section accountsOf(ClientId key, List<AssetBalance> page) {
+    Optional<Section> accountsOf(ClientId key, List<AssetBalance> page) {
         List<String> columns = List.of("Asset", "Issuer", "Balance", "In escrow");
-        return new Section(
+        return Section.of(
+                page,
                 "assets",
                 "Assets",
                 "Its account in each asset. Anybody can send it any asset, so check the issuer.",
                 Html.of(
                         "{}{}",
-                        Html.folded(
-                                "assets-more",
-                                page,
-                                SHOWN,
-                                some -> Html.table(columns, Lists.transform(some, each -> row(key, each)))),
+                        Html.table("assets-more", columns, page, SHOWN, each -> row(key, each)),
                         pager(KeyNames.path(key), Lists.transform(page, AssetBalance::asset))));
     }
 

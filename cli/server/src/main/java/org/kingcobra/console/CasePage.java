@@ -13,15 +13,9 @@ import org.kingcobra.court.Matter;
 import org.kingcobra.court.Verdict;
 
 /** The page of an open case, and later of its verdict. A verdict by proof or alarm has such a page too. */
-final class CasePage {
-    private final Client client;
-    private final KeyNames names;
-    private final VerdictSection verdicts;
-
+record CasePage(Client client, KeyNames names, VerdictSection verdicts) {
     CasePage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
-        this.client = client;
-        this.names = names;
-        verdicts = new VerdictSection(snapshot, names, true);
+        this(client, names, new VerdictSection(snapshot, names, Integer.MAX_VALUE));
     }
 
     static String path(long number) {
@@ -58,7 +52,7 @@ final class CasePage {
                                 names.list(open.awaited()),
                                 CaseSection.timeLimit(open))),
                 Html.fact("Claimant", names.of(matter.claimant())),
-                verdicts.hearing(matter, open.panels(), Integer.MAX_VALUE));
+                verdicts.hearing(matter, open.panels()));
     }
 
     private Html closed(Verdict verdict) {
@@ -79,7 +73,7 @@ final class CasePage {
                 verdict.outcome()
                         .map(outcome -> Html.fact(
                                 "Outcome", Html.of("<b class='sentence'>{}</b>", VerdictSection.gist(verdict)))),
-                verdicts.facts(verdict, Integer.MAX_VALUE));
+                verdicts.facts(verdict));
     }
 
     private Html title(String ground, String offense, ClientId accused) {

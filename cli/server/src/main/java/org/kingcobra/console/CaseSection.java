@@ -49,18 +49,12 @@ record CaseSection(CourtState court, KeyNames names) {
     }
 
     private Html table(List<CourtCase> cases) {
-        return Html.folded(
-                "cases-more",
-                cases,
-                SHOWN,
-                some -> Html.table("", COLUMNS, some.stream().map(this::row)));
+        return Html.table("cases-more", COLUMNS, cases, SHOWN, this::cells);
     }
 
-    private Html row(CourtCase open) {
+    private List<Object> cells(CourtCase open) {
         Matter matter = open.matter();
-        return Html.row(
-                "case-" + open.number(),
-                COLUMNS,
+        return List.of(
                 Html.of(
                         "{} <bdi>{}</bdi><small>{}</small>",
                         names.link(CasePage.path(open.number()), "#" + open.number()),

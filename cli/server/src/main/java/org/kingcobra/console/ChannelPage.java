@@ -55,6 +55,8 @@ record ChannelPage(Client client, ServiceHealth health, KeyNames names) {
         FusionConfig config = channel.sensors().config();
         ChannelRules rules = config.rules();
         List<ClosedRound> rounds = channel.rounds();
+        BigDecimal seconds =
+                BigDecimal.valueOf(rules.closeRule().period().toMillis(), 3).stripTrailingZeros();
         SensorSection parts = new SensorSection(health, names);
         return Html.of(
                 "{}{}<div class='card large'>{}{}</div>",
@@ -63,15 +65,7 @@ record ChannelPage(Client client, ServiceHealth health, KeyNames names) {
                         config.channel(),
                         parts.setting(config),
                         rules.closeRule().hasPeriod()
-                                ? "a round every "
-                                        + BigDecimal.valueOf(
-                                                        rules.closeRule()
-                                                                .period()
-                                                                .toMillis(),
-                                                        3)
-                                                .stripTrailingZeros()
-                                                .toPlainString()
-                                        + " s"
+                                ? "a round every " + seconds.toPlainString() + " s"
                                 : "its owner closes the rounds",
                         rules.halfWidth()
                                 .map(half -> Html.of(
@@ -89,9 +83,7 @@ record ChannelPage(Client client, ServiceHealth health, KeyNames names) {
                 Html.pager(
                         path(config.channel()),
                         before,
-                        rounds.size() < ROUNDS
-                                ? 0
-                                : rounds.get(rounds.size() - 1).round()));
+                        rounds.size() < ROUNDS ? 0 : rounds.getLast().round()));
     }
 
     private static Section results(ChannelState channel) {
@@ -102,15 +94,8 @@ record ChannelPage(Client client, ServiceHealth health, KeyNames names) {
                 "Newest first. The channel keeps only its newer results. A round without a reading has no result.",
                 channel.rounds().isEmpty()
                         ? Html.none("There is no result to show.")
-                        : Html.folded(
-                                "results-more",
-                                channel.rounds(),
-                                ROWS_SHOWN,
-                                some -> Html.table(
-                                        COLUMNS,
-                                        some.stream()
-                                                .map(round -> cells(round, rules))
-                                                .toList())));
+                        : Html.table(
+                                "results-more", COLUMNS, channel.rounds(), ROWS_SHOWN, each -> cells(each, rules)));
     }
 
     private static List<Object> cells(ClosedRound round, ChannelRules rules) {

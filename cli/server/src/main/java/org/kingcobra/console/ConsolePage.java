@@ -42,7 +42,12 @@ public final class ConsolePage {
      * @param id unique on the page; letters and hyphens
      * @param lead one or two sentences below the title
      */
-    public record Section(String id, String title, String lead, Html body) {}
+    public record Section(String id, String title, String lead, Html body) {
+        /** It is empty without items to show. */
+        static Optional<Section> of(List<?> items, String id, String title, String lead, Html body) {
+            return items.isEmpty() ? Optional.empty() : Optional.of(new Section(id, title, lead, body));
+        }
+    }
 
     /**
      * The content of a page other than the overview.
@@ -62,11 +67,11 @@ public final class ConsolePage {
     private final String policy;
     private final Optional<Finding> problem;
 
-    private ConsolePage(
-            ConsoleSnapshot snapshot, KeyNames names, boolean isLive, String policy, Optional<Finding> problem) {
+    /** The problem says why the snapshot is stale, if it is. */
+    ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String policy, Optional<Finding> problem) {
         this.snapshot = snapshot;
         this.names = names;
-        this.isLive = isLive;
+        isLive = names.isLive();
         this.policy = policy;
         this.problem = problem;
     }
@@ -81,17 +86,8 @@ public final class ConsolePage {
         String policy = Arrays.stream(styles)
                 .map(style -> " " + hash(style))
                 .collect(Collectors.joining("", POLICY, "; form-action 'none'"));
-        return new ConsolePage(snapshot, new KeyNames(snapshot, false), false, policy, Optional.empty())
+        return new ConsolePage(snapshot, new KeyNames(snapshot, false), policy, Optional.empty())
                 .overview(extra, Html.EMPTY);
-    }
-
-    /**
-     * Pages that update themselves from their own address, and link to each other.
-     *
-     * @param problem why the snapshot is stale, if it is
-     */
-    static ConsolePage live(ConsoleSnapshot snapshot, KeyNames names, Optional<Finding> problem) {
-        return new ConsolePage(snapshot, names, true, LIVE_POLICY, problem);
     }
 
     String overview(List<Section> extra, Html activity) {
@@ -103,7 +99,8 @@ public final class ConsolePage {
         SummarySection summary = new SummarySection(snapshot, names, topics);
         List<Section> sections =
                 Stream.concat(extra.stream(), sections(activity)).toList();
-        Html head = summary.html(new ReplicaSection(snapshot).tolerance(assessment));
+        Html head =
+                summary.html(new ReplicaSection(snapshot.replicas(), snapshot.status()).tolerance(assessment, isLive));
         return document(summary.headline(), Html.EMPTY, head, sections, "");
     }
 
@@ -175,13 +172,13 @@ public final class ConsolePage {
                         parties.map(PartySections::parties),
                         ShareSection.of(snapshot).section(),
                         snapshot.status().flatMap(status -> new ServiceSection(status).section()),
-                        Optional.of(new ReplicaSection(snapshot).section(activity)),
+                        Optional.of(new ReplicaSection(snapshot.replicas(), snapshot.status()).section(activity)),
                         new QueueSection(health.waiting().queues(), names).section(),
                         court.filter(state -> !state.members().isEmpty())
                                 .map(state -> new MemberSection(state, names, health.now()).section()),
                         court.filter(state -> !state.openCases().isEmpty())
                                 .map(state -> new CaseSection(state, names).section()),
-                        new VerdictSection(snapshot, names, isLive).section(),
+                        new VerdictSection(snapshot, names, VerdictSection.BYTES_SHOWN).section(),
                         health.channels()
                                 .filter(all -> all.total() > 0)
                                 .map(all -> new SensorSection(health, names).section(snapshot.channels())),
@@ -207,7 +204,7 @@ public final class ConsolePage {
     private static Html banner(ConsoleSnapshot snapshot, Optional<Finding> problem) {
         Html age = snapshot.readAt()
                 .map(at -> Html.of("This page shows the state of {}, which may be out of date.", at))
-                .orElse(Html.of("Nothing is known about its record yet."));
+                .orElse(Html.of("Nothing is known about the group's record yet."));
         return Html.of(
                 "<div id='banner' role='alert'>{}</div>",
                 problem.map(finding -> Html.of(

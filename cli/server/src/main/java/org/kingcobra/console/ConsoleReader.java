@@ -87,7 +87,6 @@ public final class ConsoleReader {
         ServiceHealth health = ServiceHealth.read(client::call, names, now);
         return new ConsoleSnapshot(
                 client.groupId(),
-                names,
                 Optional.of(now),
                 Optional.empty(),
                 Optional.empty(),

@@ -43,7 +43,7 @@ public final class ConsoleSite {
         this.activity = activity;
         this.problem = problem;
         names = new KeyNames(snapshot, true);
-        frame = ConsolePage.live(snapshot, names, problem);
+        frame = new ConsolePage(snapshot, names, ConsolePage.LIVE_POLICY, problem);
     }
 
     /**

@@ -31,8 +31,6 @@ import org.kingcobra.mac.Supply;
  * All that the console shows of a group. At least f+1 replicas have given each part, except for {@code status}. The
  * parts are separate reads, so in a busy group they may be some batches apart.
  *
- * @param names the operator's own names for keys, from its key folder. They take precedence over the names that members
- *     choose
  * @param readAt by the reader's clock; empty if the group has not answered yet
  * @param status each replica's own report
  * @param history the only history that the reader's group.yaml accepts, if it names one
@@ -44,7 +42,6 @@ import org.kingcobra.mac.Supply;
  */
 public record ConsoleSnapshot(
         Digest group,
-        Map<ClientId, String> names,
         Optional<Instant> readAt,
         Optional<GroupStatus> status,
         Optional<Digest> history,
@@ -138,27 +135,20 @@ public record ConsoleSnapshot(
     }
 
     /** The snapshot of a group that has not answered yet. */
-    public static ConsoleSnapshot unread(Digest group, Map<ClientId, String> names) {
+    public static ConsoleSnapshot unread(Digest group) {
         return ofHealth(
-                group,
-                names,
-                Optional.empty(),
-                Optional.empty(),
-                ServiceHealth.of(WaitingWork.NONE, List.of()),
-                List.of());
+                group, Optional.empty(), Optional.empty(), ServiceHealth.of(WaitingWork.NONE, List.of()), List.of());
     }
 
     /** A snapshot with only those parts that an {@link Assessment} needs. */
     public static ConsoleSnapshot ofHealth(
             Digest group,
-            Map<ClientId, String> names,
             Optional<Instant> readAt,
             Optional<FaultRecord> record,
             ServiceHealth health,
             List<ShareForecast> shares) {
         return new ConsoleSnapshot(
                 group,
-                names,
                 readAt,
                 Optional.empty(),
                 Optional.empty(),
@@ -174,34 +164,12 @@ public record ConsoleSnapshot(
     /** Adds the replicas' own reports, from {@code Clients.status}. */
     public ConsoleSnapshot withStatus(GroupStatus reports, Optional<Digest> wanted) {
         return new ConsoleSnapshot(
-                group,
-                names,
-                readAt,
-                Optional.of(reports),
-                wanted,
-                replicas,
-                court,
-                health,
-                channels,
-                money,
-                parties,
-                shares);
+                group, readAt, Optional.of(reports), wanted, replicas, court, health, channels, money, parties, shares);
     }
 
     /** Adds the parties. */
     public ConsoleSnapshot withParties(PartyState state) {
         return new ConsoleSnapshot(
-                group,
-                names,
-                readAt,
-                status,
-                history,
-                replicas,
-                court,
-                health,
-                channels,
-                money,
-                Optional.of(state),
-                shares);
+                group, readAt, status, history, replicas, court, health, channels, money, Optional.of(state), shares);
     }
 }

@@ -14,30 +14,18 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.GroupStatus.MemberStatus;
 
-/** The rate and the latency of a group, as the console has sampled them in the last quarter of an hour. It is immutable. */
-public final class GroupActivity {
+/** The rate and the latency of a group, as the console has sampled them in the last quarter of an hour. */
+public record GroupActivity(
+        Instant countedAt,
+        Map<ClientId, Long> envelopes,
+        List<TimeChart.Point> rates,
+        List<TimeChart.Point> latencies) {
     public static final GroupActivity NONE = new GroupActivity(Instant.EPOCH, Map.of(), List.of(), List.of());
 
     private static final Duration KEPT = Duration.ofMinutes(15);
 
     /** The console has not watched between two samples that are further apart. */
     private static final Duration GAP = Duration.ofSeconds(30);
-
-    private final Instant countedAt;
-    private final Map<ClientId, Long> envelopes;
-    private final List<TimeChart.Point> rates;
-    private final List<TimeChart.Point> latencies;
-
-    private GroupActivity(
-            Instant countedAt,
-            Map<ClientId, Long> envelopes,
-            List<TimeChart.Point> rates,
-            List<TimeChart.Point> latencies) {
-        this.countedAt = countedAt;
-        this.envelopes = envelopes;
-        this.rates = rates;
-        this.latencies = latencies;
-    }
 
     /** Adds the median of the voters' rates. It takes 2f+1 of them, so that it lies between those of two correct voters. */
     public GroupActivity withStatus(Instant at, GroupStatus status) {

@@ -3,6 +3,7 @@ package org.kingcobra.console;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
 import com.google.common.html.HtmlEscapers;
 import com.google.common.math.LongMath;
 import java.math.BigDecimal;
@@ -73,18 +74,23 @@ public final class Html {
 
     /** A table whose rows become labeled lines on a narrow screen. Cells are values as in {@link #of}. */
     public static Html table(List<String> columns, List<? extends List<?>> rows) {
-        return table("", columns, rows.stream().map(cells -> of("<tr>{}</tr>", cells(columns, cells))));
-    }
-
-    static Html table(String style, List<String> columns, Stream<Html> rows) {
         return of(
-                "<table class='{}'><thead><tr>{}</tr></thead><tbody>{}</tbody></table>\n",
-                style,
+                "<table><thead><tr>{}</tr></thead><tbody>{}</tbody></table>\n",
                 columns.stream().map(column -> of("<th scope='col'>{}</th>", column)),
-                rows);
+                rows.stream().map(cells -> of("<tr>{}</tr>\n", cells(columns, cells))));
     }
 
-    static Stream<Html> cells(List<String> columns, List<?> cells) {
+    /** A table with a row for each item, of which only the first are unfolded. */
+    static <T> Html table(String id, List<String> columns, List<T> items, int shown, Function<T, List<?>> cells) {
+        return folded(id, items, shown, some -> table(columns, Lists.transform(some, cells::apply)));
+    }
+
+    /** A list of which only the first items are unfolded. */
+    static Html list(String id, List<Html> items, int shown) {
+        return capped(id, items, shown, some -> of("<ul>{}</ul>", some.stream().map(item -> of("<li>{}</li>", item))));
+    }
+
+    private static Stream<Html> cells(List<String> columns, List<?> cells) {
         return IntStream.range(0, cells.size())
                 .mapToObj(i -> of("<td data-label='{}'>{}</td>", columns.get(i), cells.get(i)));
     }
@@ -247,11 +253,6 @@ public final class Html {
     @Override
     public String toString() {
         return markup;
-    }
-
-    /** A table's row that links can name by its id. */
-    static Html row(String id, List<String> columns, Object... cells) {
-        return of("<tr id='{}'>{}</tr>\n", id, cells(columns, List.of(cells)));
     }
 
     /** All hexadecimal digits of a key. */

@@ -17,6 +17,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.Court;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 
 /**
  * Names the keys on a page. A name never stands without the start of its key, and that start grows until no other known
@@ -48,7 +49,7 @@ final class KeyNames {
                             "replica " + each.id() + (each.party().isEmpty() ? "" : " of " + each.party())));
         });
         trusted.keySet().forEach(key -> keys.add(key.toHex()));
-        snapshot.names().forEach(trusted::putIfAbsent);
+        snapshot.health().names().forEach(trusted::putIfAbsent);
         // An operator's name, such as that of a key file, must hide neither the party nor the retirement of a convicted
         // key.
         snapshot.replicas()
@@ -56,7 +57,8 @@ final class KeyNames {
                         .forEach(each ->
                                 trusted.put(each.key(), record.accused(each).name())));
         snapshot.health().detections().channels().stream()
-                .filter(channel -> Finding.Owner.of(channel.summary(), snapshot.names()) == Finding.Owner.NAMED)
+                .filter(channel ->
+                        Finding.Owner.of(channel.summary(), snapshot.health().names()) == Finding.Owner.NAMED)
                 .flatMap(channel -> channel.config().rules().sensors().stream())
                 .forEach(sensor -> chosen.putIfAbsent(sensor.id(), sensor.name()));
         snapshot.health().detections().keys().values().forEach(record -> {
@@ -94,6 +96,10 @@ final class KeyNames {
 
     Html of(ClientId key) {
         return link(path(key), unlinked(key));
+    }
+
+    Html of(Payment payment) {
+        return link("/payment/" + payment.number(), "#" + payment.number());
     }
 
     /** For a place within another link. */

@@ -1,7 +1,6 @@
 package org.kingcobra.console;
 
 import com.google.common.collect.Streams;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -46,18 +45,19 @@ record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
         Optional<Balance> balance =
                 Lookups.find(client, new BalancesOf(List.of(key)).in(asset)).map(List::getFirst);
         Optional<MemberRecord> member = snapshot.court().map(_ -> client.call(new LookUpMember(key)));
-        List<Section> sections = new ArrayList<>();
-        balance.ifPresent(
-                own -> sections.addAll(new AccountSections(client, names, amounts, key, asset).read(own, before)));
-        sections.addAll(others(key, member, Optional.ofNullable(parameters.get("channel"))));
+        AccountSections account = new AccountSections(client, names, amounts, key, asset);
+        List<Section> sections = Streams.concat(
+                        Stream.of(new AssetPages(client, names)
+                                .accountsOf(key, amounts.hasSeveral() ? listed : List.of())),
+                        balance.stream().flatMap(own -> account.read(own, before)),
+                        others(key, member, Optional.ofNullable(parameters.get("channel"))))
+                .flatMap(Optional::stream)
+                .toList();
         boolean isHidden = accounts.isEmpty() && snapshot.money().isPresent();
         if (permit.isEmpty() && listed.isEmpty() && sections.isEmpty() && !names.isRecorded(key)) {
             String title = "The group does not know this key" + (isHidden ? ", or hides it from this console" : "");
             return Optional.of(Detail.message(
                     title, "There is no permit, account or record for " + key.toHex() + ". Check its digits."));
-        }
-        if (amounts.hasSeveral() && !listed.isEmpty()) {
-            sections.addFirst(new AssetPages(client, names).accountsOf(key, listed));
         }
         Html figures = Html.of(
                 "{}{}{}",
@@ -115,18 +115,16 @@ record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                         .map(each -> "Its account in " + each.asset().name() + " is frozen."));
     }
 
-    private List<Section> others(ClientId key, Optional<MemberRecord> member, Optional<String> channel) {
+    private Stream<Optional<Section>> others(ClientId key, Optional<MemberRecord> member, Optional<String> channel) {
         Optional<CourtState> court = snapshot.court();
         SensorSection sensors = new SensorSection(snapshot.health(), names);
         return Stream.of(
-                        new SensorErrors(client, names)
-                                .sectionOf(key, channel.map(List::of).orElseGet(() -> sensors.fedBy(key))),
-                        court.flatMap(state -> member.flatMap(new MemberSection(
-                                state, names, snapshot.health().now())::sectionOf)),
-                        court.flatMap(state -> new CaseSection(state, names).sectionOf(key)),
-                        new VerdictSection(snapshot, names, true).sectionOf(key),
-                        sensors.sectionOf(key))
-                .flatMap(Optional::stream)
-                .toList();
+                new SensorErrors(client, names)
+                        .sectionOf(key, channel.map(List::of).orElseGet(() -> sensors.fedBy(key))),
+                court.flatMap(state -> member.flatMap(
+                        new MemberSection(state, names, snapshot.health().now())::sectionOf)),
+                court.flatMap(state -> new CaseSection(state, names).sectionOf(key)),
+                new VerdictSection(snapshot, names, VerdictSection.BYTES_SHOWN).sectionOf(key),
+                sensors.sectionOf(key));
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -105,16 +106,8 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
 
     private Html table(List<MemberRecord> members) {
         return Html.table(
-                "members",
                 COLUMNS,
-                members.stream()
-                        .map(member -> Html.row(
-                                "member-" + member.key().toHex(),
-                                COLUMNS,
-                                name(member),
-                                integrity(member),
-                                availability(member),
-                                bond(member))));
+                Lists.transform(members, each -> List.of(name(each), integrity(each), availability(each), bond(each))));
     }
 
     private Html name(MemberRecord member) {

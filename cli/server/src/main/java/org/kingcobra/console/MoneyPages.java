@@ -2,8 +2,6 @@ package org.kingcobra.console;
 
 import com.google.common.collect.Streams;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -121,7 +119,9 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
                         coin,
                         asset.map(Set::of).orElse(amounts.known().keySet()),
                         fromPayment,
-                        Math.max(after, fromPayment)));
+                        Math.max(after, fromPayment)))
+                .map(body -> new Section(
+                        "successors", "Successors", "The payment that used it up, and the coins that it made.", body));
         Optional<Section> trail = hops.map(page -> pages.trail(page, fromPayment));
         return state.map(found -> pages.head(coin, found))
                 .or(() -> trail.map(
@@ -134,48 +134,33 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
     }
 
     /** The ledger has no index from a coin to the payment that used it up, so this searches a few pages of each asset. */
-    private Section successors(CoinId coin, Set<String> assets, long fromPayment, long after) {
-        List<Long> unsearched = new ArrayList<>();
+    private Html successors(CoinId coin, Set<String> assets, long fromPayment, long after) {
+        long unsearched = Long.MAX_VALUE;
         for (String asset : assets) {
             Optional<Long> cursor = Optional.of(after);
             for (int pages = 0; pages < PAGES_SEARCHED && cursor.isPresent(); pages++) {
                 HopPage page = client.call(new HopsAfter(cursor.get()).in(asset));
                 for (Hop hop : page.hops()) {
-                    if (hop.receiverOf(coin).isEmpty()
-                            && hop.sources().stream()
-                                    .anyMatch(source -> source.coin().serial() == coin.serial())) {
-                        long number = hop.payment().number();
-                        List<Coin> made = Stream.concat(hop.paid().stream(), hop.change().stream())
-                                .toList();
-                        Html payment = names.link("/payment/" + number, "#" + number);
-                        return new Section(
-                                "successors",
-                                "Successors",
-                                "The payment that used it up, and the coins that it made.",
-                                Html.of(
-                                        "<p class='lead'>{}: {}</p>{}",
-                                        payment,
-                                        describe(hop.payment()),
-                                        chips(made, asset, number)));
+                    boolean takesIt = hop.sources().stream()
+                            .anyMatch(each -> each.coin().id().equals(coin));
+                    if (takesIt && hop.receiverOf(coin).isEmpty()) {
+                        Payment payment = hop.payment();
+                        Html made = chips(
+                                Stream.concat(hop.paid().stream(), hop.change().stream())
+                                        .toList(),
+                                asset,
+                                payment.number());
+                        return Html.of("<p class='lead'>{}: {}</p>{}", names.of(payment), describe(payment), made);
                     }
                 }
                 cursor = page.next();
             }
-            cursor.ifPresent(unsearched::add);
+            unsearched = Math.min(unsearched, cursor.orElse(unsearched));
         }
-        return new Section(
-                "successors",
-                "Successors",
-                "",
-                unsearched.stream()
-                        .min(Comparator.naturalOrder())
-                        .map(next -> Html.of(
-                                "<p class='pager'><a href='/coin/{}?before={}&amp;after={}'>Search after payment {}</a></p>",
-                                coin.serial(),
-                                fromPayment,
-                                next,
-                                next))
-                        .orElse(Html.none("The payment that used it up is private, or has left the ledger's state.")));
+        String further = "/coin/" + coin.serial() + "?before=" + fromPayment + "&after=" + unsearched;
+        return unsearched == Long.MAX_VALUE
+                ? Html.none("That payment is private, or has left the ledger's state.")
+                : names.link(further, "Search after payment " + unsearched);
     }
 
     private Html head(CoinId coin, CoinState state) {
@@ -198,9 +183,7 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
                         trail.hops().stream(),
                         trail.holders().stream(),
                         (hop, holder) -> List.<Object>of(
-                                names.link(
-                                        "/payment/" + hop.payment().number(),
-                                        "#" + hop.payment().number()),
+                                names.of(hop.payment()),
                                 describe(hop.payment()),
                                 names.of(holder),
                                 Html.number(hop.sequence())))
@@ -216,11 +199,12 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
                                 : ""),
                 Html.of(
                         "{}{}",
-                        Html.folded(
+                        Html.table(
                                 "trail-more",
+                                List.of("Payment", "Event", "Holder", "Batch"),
                                 rows,
                                 HOPS_SHOWN,
-                                some -> Html.table(List.of("Payment", "Event", "Holder", "Batch"), some)),
+                                row -> row),
                         trail.next()
                                 .filter(next -> !trail.isTruncated())
                                 .map(next -> Html.pager("/coin/" + next.coin().serial(), 0, next.payment()))));

@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import org.kingcobra.console.ConsoleSnapshot.AssetState;
 import org.kingcobra.console.ConsoleSnapshot.MoneyState;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Supply;
 
@@ -17,6 +19,7 @@ import org.kingcobra.mac.Supply;
 record MoneySection(KeyNames names, Amounts amounts) {
     private static final int SHOWN = 6;
     private static final List<String> COLUMNS = List.of("Payment", "From", "To", "Amount");
+    private static final List<String> ASSET_COLUMNS = List.of("Asset", "Issuer", "Supply", "Of that, in escrow");
 
     Section section(MoneyState money, List<AssetState> assets) {
         return new Section(
@@ -31,9 +34,14 @@ record MoneySection(KeyNames names, Amounts amounts) {
                 Html.of(
                         "{}{}{}",
                         amounts.hasSeveral()
-                                ? Html.of("{}<br>", assets(assets))
+                                ? Html.of("{}<br>", Html.table(ASSET_COLUMNS, Lists.transform(assets, this::cells)))
                                 : figures(assets.getFirst().supply(), Asset.FIRST),
-                        payments(money.payments(), Optional.empty(), Map.of()),
+                        payments(
+                                new PaymentPage(money.payments(), Optional.empty()),
+                                Optional.empty(),
+                                Map.of(),
+                                "/",
+                                0),
                         Html.when(
                                 amounts.hasSeveral() && names.isLive(),
                                 "<p class='pager'><a href='/assets'>All assets</a></p>")));
@@ -49,48 +57,36 @@ record MoneySection(KeyNames names, Amounts amounts) {
                         Html.figure("retired", amounts.text(supply.retired(), asset))));
     }
 
-    private Html assets(List<AssetState> assets) {
-        return Html.table(
-                List.of("Asset", "Issuer", "Supply", "Of that, in escrow"),
-                assets.stream()
-                        .map(each -> List.<Object>of(
-                                names.link(
-                                        AssetPages.path(each.asset().name()),
-                                        each.asset().name()),
-                                names.of(each.asset().issuer()),
-                                Amounts.text(
-                                        each.supply().minted() - each.supply().retired(), each.asset()),
-                                Amounts.text(each.supply().escrowed(), each.asset())))
-                        .toList());
+    private List<Object> cells(AssetState state) {
+        Asset asset = state.asset();
+        return List.of(
+                names.link(AssetPages.path(asset.name()), asset.name()),
+                names.of(asset.issuer()),
+                Amounts.text(state.supply().minted() - state.supply().retired(), asset),
+                Amounts.text(state.supply().escrowed(), asset));
     }
 
     /** In the list of one account, the amounts have a sign, and the balances after the payments are given by their numbers. */
-    Html payments(List<Payment> payments, Optional<ClientId> account, Map<Long, Long> balances) {
-        return payments.isEmpty()
+    Html payments(PaymentPage page, Optional<ClientId> account, Map<Long, Long> balances, String path, long before) {
+        Html table = page.payments().isEmpty()
                 ? Html.none("There is no payment to show.")
-                : Html.folded(
-                        "payments-more",
-                        payments,
-                        SHOWN,
-                        some -> Html.table(
-                                "payments",
-                                COLUMNS,
-                                some.stream()
-                                        .map(each ->
-                                                row(each, account, Optional.ofNullable(balances.get(each.number()))))));
+                : Html.table("payments-more", COLUMNS, page.payments(), SHOWN, each -> cells(each, account, balances));
+        return Html.of(
+                "<div class='payments'>{}</div>{}",
+                table,
+                Html.pager(path, before, page.next().orElse(0L)));
     }
 
     static Optional<Html> reference(Optional<String> reference) {
         return reference.filter(text -> !text.isEmpty()).map(text -> Html.of("<small>{}</small>", Html.quoted(text)));
     }
 
-    private Html row(Payment payment, Optional<ClientId> account, Optional<Long> balance) {
-        return Html.row(
-                "payment-" + payment.number(),
-                COLUMNS,
+    private List<Object> cells(Payment payment, Optional<ClientId> account, Map<Long, Long> balances) {
+        Optional<Long> balance = Optional.ofNullable(balances.get(payment.number()));
+        return List.of(
                 Html.of(
                         "{} <span class='dim'>{}</span>{}",
-                        names.link("/payment/" + payment.number(), "#" + payment.number()),
+                        names.of(payment),
                         payment.time(),
                         reference(payment.reference())),
                 Html.of(

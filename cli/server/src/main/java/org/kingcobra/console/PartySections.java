@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,23 +15,19 @@ import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.PartyState.OpenProposal;
 
 /** The parties with their use, and the proposals that wait for them. */
-final class PartySections {
+record PartySections(PartyState state) {
     private static final int SHOWN = 8;
     private static final List<String> COLUMNS = List.of("Number", "Command", "Approvals", "Approve by");
 
-    private final PartyState state;
-    private final Map<ClientId, String> parties;
-
-    PartySections(PartyState state) {
-        this.state = state;
-        parties = state.authority().parties();
+    private Map<ClientId, String> byKey() {
+        return state.authority().parties();
     }
 
     /** Links for the summary. */
     Html facts() {
         return Html.of(
                 "<a href='#parties'>{} parties, threshold {}</a>{}",
-                parties.size(),
+                byKey().size(),
                 state.authority().threshold(),
                 Html.when(
                         !state.proposals().isEmpty(),
@@ -39,24 +36,17 @@ final class PartySections {
     }
 
     Section parties() {
-        return state.usage().isEmpty()
-                ? new Section(
-                        "parties",
-                        "Parties",
-                        "Start the console with a party's own key to see their use and the open proposals.",
-                        Html.table(
-                                List.of("Party"),
-                                parties.values().stream()
-                                        .sorted()
-                                        .map(party -> List.of(name(party)))
-                                        .toList()))
-                : new Section(
-                        "parties",
-                        "Parties",
-                        "Each party's use includes that of its clients.",
-                        Html.table(
-                                List.of("Party", "Clients", "Stored", "Share", "Ordered", "State"),
-                                state.usage().stream().map(this::use).toList()));
+        if (state.usage().isEmpty()) {
+            String lead = "Start the console with a party's own key to see their use and the open proposals.";
+            List<List<Html>> rows = byKey().values().stream()
+                    .sorted()
+                    .map(party -> List.of(name(party)))
+                    .toList();
+            return new Section("parties", "Parties", lead, Html.table(List.of("Party"), rows));
+        }
+        List<String> columns = List.of("Party", "Clients", "Stored", "Share", "Ordered", "State");
+        String lead = "Each party's use includes that of its clients.";
+        return new Section("parties", "Parties", lead, Html.table(columns, Lists.transform(state.usage(), this::use)));
     }
 
     private List<?> use(PartyUsage usage) {
@@ -73,7 +63,7 @@ final class PartySections {
         return Html.of(
                 "<span class='who'><b><bdi>{}</bdi></b>{}</span>",
                 party,
-                Maps.filterValues(parties, party::equals).keySet().stream()
+                Maps.filterValues(byKey(), party::equals).keySet().stream()
                         .map(key -> Html.of(" <code title='{}'>{}</code>", key.toHex(), key.abbreviated())));
     }
 
@@ -83,32 +73,26 @@ final class PartySections {
                 .sorted(Comparator.comparingInt(
                         open -> -open.proposal().approvals().size()))
                 .toList();
-        return sorted.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Section(
-                        "proposals",
-                        "Proposals",
-                        "A proposal executes when it receives its last required approval. A party approves with 'kingcobra govern approve NUMBER'.",
-                        Html.folded(
-                                "proposals-more",
-                                sorted,
-                                SHOWN,
-                                some -> Html.table(
-                                        "proposals", COLUMNS, some.stream().map(this::row)))));
+        return Section.of(
+                sorted,
+                "proposals",
+                "Proposals",
+                "A proposal executes when it receives its last required approval. A party approves with 'kingcobra govern approve NUMBER'.",
+                Html.table("proposals-more", COLUMNS, sorted, SHOWN, this::cells));
     }
 
-    private Html row(OpenProposal open) {
+    private List<Object> cells(OpenProposal open) {
         Proposal proposal = open.proposal();
         Html command = Html.of("<samp><bdi>{}</bdi></samp>", open.text());
         Html approvals = Html.of(
                 "{}<small>{}</small>",
                 Html.used(proposal.approvals().size(), state.authority().threshold(), Html::number),
                 proposal.approvers().stream()
-                        .map(key -> parties.getOrDefault(key, key.abbreviated()))
+                        .map(key -> byKey().getOrDefault(key, key.abbreviated()))
                         .collect(Collectors.joining(", ")));
         Optional<Instant> expiry = proposal.approvals().stream()
                 .map(approval -> approval.time().plus(Proposal.APPROVAL_LIFETIME))
                 .min(Comparator.naturalOrder());
-        return Html.of("<tr>{}</tr>", Html.cells(COLUMNS, List.of(proposal.number(), command, approvals, expiry)));
+        return List.of(proposal.number(), command, approvals, expiry);
     }
 }

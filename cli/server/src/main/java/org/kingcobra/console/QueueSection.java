@@ -15,14 +15,8 @@ record QueueSection(List<QueueHealth> queues, KeyNames names) {
     Optional<Section> section() {
         String lead = "An item stays in its queue until a worker acknowledges it."
                 + (queues.size() < MarketLimits.LISTED_QUEUES ? "" : " Further queues may exist.");
-        return queues.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new Section("queues", "Queues", lead, Html.folded("queues-more", queues, SHOWN, this::table)));
-    }
-
-    private Html table(List<QueueHealth> some) {
-        return Html.table(COLUMNS, some.stream().map(this::cells).toList());
+        return Section.of(
+                queues, "queues", "Queues", lead, Html.table("queues-more", COLUMNS, queues, SHOWN, this::cells));
     }
 
     private List<Object> cells(QueueHealth queue) {

@@ -17,15 +17,7 @@ import org.kingcobra.bft.status.GroupStatus.SelfReport;
 import org.kingcobra.console.ConsolePage.Section;
 
 /** The replicas. It keeps the group's agreed record apart from each replica's own report. */
-final class ReplicaSection {
-    private final Optional<FaultRecord> record;
-    private final Optional<GroupStatus> status;
-
-    ReplicaSection(ConsoleSnapshot snapshot) {
-        record = snapshot.replicas();
-        status = snapshot.status();
-    }
-
+record ReplicaSection(Optional<FaultRecord> record, Optional<GroupStatus> status) {
     Section section(Html activity) {
         SortedMap<Integer, ClientId> keys = new TreeMap<>();
         replicaStatuses().forEach(replicaId -> keys.put(replicaId.id(), replicaId.key()));
@@ -81,21 +73,19 @@ final class ReplicaSection {
     }
 
     /** How many more faults the group tolerates. It is green only if both the reports and the record are known. */
-    Html tolerance(Assessment assessment) {
-        return Html.of("{}", status.map(reports -> {
-            long left = assessment.faultsStillTolerated().orElseThrow();
-            long ready = reports.replicas().stream()
-                    .filter(each -> each.votes() && each.isReady())
-                    .count();
-            return Html.of(
-                    "<a href='#replicas' id='tolerance' class='health {}'>{} of {} claim to be ready: {}</a>",
-                    left < 0 ? "bad" : left < reports.size().f() ? "warn" : record.isPresent() ? "good" : "",
-                    ready,
-                    Html.count(reports.size().n(), "voter"),
-                    left < 0
-                            ? "more faults than the group tolerates"
-                            : (left == 0 ? "no further fault" : Html.count(left, "more fault")) + " tolerated");
-        }));
+    Html tolerance(Assessment assessment, boolean isLive) {
+        if (status.isEmpty()) {
+            return Html.when(isLive, "<a href='#replicas' id='tolerance' class='health'>checking the replicas</a>");
+        }
+        GroupSize size = status.get().size();
+        long left = assessment.faultsStillTolerated().orElseThrow();
+        String tolerated = (left == 0 ? "no further fault" : Html.count(left, "more fault")) + " tolerated";
+        return Html.of(
+                "<a href='#replicas' id='tolerance' class='health {}'>{} of {} claim to be ready: {}</a>",
+                left < 0 ? "bad" : left < size.f() ? "warn" : record.isPresent() ? "good" : "",
+                replicaStatuses().filter(each -> each.votes() && each.isReady()).count(),
+                Html.count(size.n(), "voter"),
+                left < 0 ? "more faults than the group tolerates" : tolerated);
     }
 
     private Html card(int id, ClientId key) {

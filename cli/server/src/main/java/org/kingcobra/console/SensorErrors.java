@@ -49,9 +49,7 @@ record SensorErrors(Client client, KeyNames names) {
     private static Optional<Section> section(Stream<Html> cards) {
         List<Html> all = cards.toList();
         String lead = "The line is one sensor's reading, and the band has the bounds on which the sensors agree.";
-        return Optional.of(
-                        new Section("readings", "Readings", lead, Html.of("<div class='pair'>{}</div>", all.stream())))
-                .filter(_ -> !all.isEmpty());
+        return Section.of(all, "readings", "Readings", lead, Html.of("<div class='pair'>{}</div>", all.stream()));
     }
 
     private Stream<Html> cards(ChannelState channel, Predicate<Integer> isShown) {

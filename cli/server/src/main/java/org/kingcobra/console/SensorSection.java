@@ -31,6 +31,12 @@ record SensorSection(ServiceHealth health, KeyNames names) {
     Section section(List<ChannelState> charted) {
         List<ChannelSummary> all = ImmutableList.sortedCopyOf(
                 Comparator.comparing(channel -> !health.needsAttention(channel)), health.listedChannels());
+        Html heading = all.size() < health.channelCount()
+                ? Html.of(
+                        "<h3>Channels that most need attention <span>{} of {}</span></h3>",
+                        all.size(),
+                        Html.number(health.channelCount()))
+                : Html.of("<h3>All channels <span>{}</span></h3>", all.size());
         return new Section(
                 "sensors",
                 "Sensors",
@@ -39,17 +45,7 @@ record SensorSection(ServiceHealth health, KeyNames names) {
                 Html.of(
                         "<div class='channels'>{}</div>{}",
                         charted.stream().map(this::card),
-                        Html.when(
-                                all.size() > charted.size(),
-                                "<h3>{} <span>{}</span></h3>{}",
-                                all.size() < health.channelCount()
-                                        ? "Channels that most need attention"
-                                        : "All channels",
-                                all.size()
-                                        + (all.size() < health.channelCount()
-                                                ? " of " + Html.number(health.channelCount())
-                                                : ""),
-                                table(all))));
+                        Html.when(all.size() > charted.size(), "{}{}", heading, table(all))));
     }
 
     /** The channels of the overview in which a key is a sensor or a bridge, the troubled ones first. */
@@ -65,32 +61,24 @@ record SensorSection(ServiceHealth health, KeyNames names) {
 
     Optional<Section> sectionOf(ClientId key) {
         List<String> fed = fedBy(key);
-        return health.channels()
-                .map(all -> all.listed().stream()
-                        .filter(channel -> channel.owner().equals(key) || fed.contains(channel.channel()))
-                        .toList())
-                .filter(own -> !own.isEmpty())
-                .map(own -> new Section(
-                        "channels",
-                        "Channels",
-                        "The channels of the overview that this key owns or feeds.",
-                        table(own)));
+        List<ChannelSummary> own = health.listedChannels().stream()
+                .filter(channel -> channel.owner().equals(key) || fed.contains(channel.channel()))
+                .toList();
+        String lead = "The channels of the overview that this key owns or feeds.";
+        return Section.of(own, "channels", "Channels", lead, table(own));
     }
 
     private Html table(List<ChannelSummary> channels) {
-        List<List<Object>> rows = channels.stream()
-                .map(channel -> List.<Object>of(
-                        title(channel),
-                        owner(channel.service(), channel.owner()),
-                        channel.lastFused()
-                                .map(at -> Html.age(at, health.now()))
-                                .orElse("none"),
-                        channel.sensors()
-                                + (channel.faults().alarmed() > 0
-                                        ? ", " + channel.faults().alarmed() + " alarmed"
-                                        : "")))
-                .toList();
-        return Html.folded("channels-more", rows, SHOWN, some -> Html.table(COLUMNS, some));
+        return Html.table("channels-more", COLUMNS, channels, SHOWN, this::cells);
+    }
+
+    private List<Object> cells(ChannelSummary channel) {
+        int alarmed = channel.faults().alarmed();
+        return List.of(
+                title(channel),
+                owner(channel.service(), channel.owner()),
+                channel.lastFused().map(at -> Html.age(at, health.now())).orElse("none"),
+                channel.sensors() + (alarmed > 0 ? ", " + alarmed + " alarmed" : ""));
     }
 
     private Html title(ChannelSummary channel) {

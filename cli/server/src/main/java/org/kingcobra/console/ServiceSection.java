@@ -60,13 +60,8 @@ final class ServiceSection {
                         Html.of("batch {}", Html.number(each.sinceSequence)),
                         stored(each.name)))
                 .toList();
-        return rows.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Section(
-                        "services",
-                        "Services",
-                        "The group's own services, without the standard ones.",
-                        Html.table(List.of("Service", "Version", "Since", "Stored"), rows)));
+        Html table = Html.table(List.of("Service", "Version", "Since", "Stored"), rows);
+        return Section.of(rows, "services", "Services", "The group's own services, without the standard ones.", table);
     }
 
     /** The median of at least 2f+1 reports lies between two correct ones. */

@@ -38,13 +38,8 @@ public record ShareSection(List<ShareForecast> shares, boolean hasLedger) {
                         Html.used(each.storedBytes(), each.capacityBytes(), Html::bytes),
                         Html.of("{}{}", outlook(each), growth(each))))
                 .toList();
-        return rows.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Section(
-                        "storage",
-                        "Storage",
-                        "A full share refuses new data. The forecast assumes that it keeps its present growth.",
-                        Html.table(List.of("Share", "Stored", "Forecast"), rows)));
+        String lead = "A full share refuses new data. The forecast assumes that it keeps its present growth.";
+        return Section.of(rows, "storage", "Storage", lead, Html.table(List.of("Share", "Stored", "Forecast"), rows));
     }
 
     private static String headline(ShareForecast share) {

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.console.Assessment.Topic;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
+import org.kingcobra.console.Finding.Kind;
 import org.kingcobra.console.Finding.Owner;
 import org.kingcobra.console.Finding.Scope;
 import org.kingcobra.court.Verdict;
@@ -75,7 +75,7 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
                 Html.when(
                         !losers.isEmpty(),
                         "<div class='offense'><h3>Lost a recent case</h3>{}</div>",
-                        list("losers", losers)));
+                        Html.list("losers-more", losers, SHOWN)));
     }
 
     private Html block(String style, Topic topic) {
@@ -89,72 +89,48 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
                 Html.words(topic.severity()),
                 id,
                 topic.headline(),
-                list(id, Lists.transform(topic.findings(), this::line)),
+                Html.list(id + "-more", Lists.transform(topic.findings(), this::line), SHOWN),
                 Html.when(!topic.advice().isEmpty(), "<small>{}</small>", topic.advice()));
     }
 
-    private static Html list(String id, List<Html> lines) {
-        return Html.capped(
-                id + "-more",
-                lines,
-                SHOWN,
-                some -> Html.of("<ul>{}</ul>", some.stream().map(line -> Html.of("<li>{}</li>", line))));
-    }
-
     private Html line(Finding finding) {
-        String reason = finding.reason();
-        return switch (finding.kind()) {
-            case CONVICTED_REPLICA ->
-                Html.of(
-                        "<a href='#conviction-{}'>{}</a>",
-                        snapshot.replicas().stream()
-                                .flatMap(record -> record.convictions().reversed().stream())
-                                .filter(conviction -> finding.key().equals(Optional.of(conviction.key())))
-                                .map(Conviction::number)
-                                .findFirst(),
-                        reason);
-            case SUSPENDED_KEY, ALARMED_MEMBER ->
-                finding.key().map(key -> charge(finding, key)).orElse(Html.of("{}", reason));
-            case STALE_CHANNEL, DETECTION_OFF ->
-                line(names.link(ChannelPage.path(finding.subject()), finding.name()), finding);
-            case TYPE_WITHOUT_SELLERS ->
-                line(Html.of("type {} {}", finding.subject(), Html.quoted(finding.name())), finding);
-            default ->
-                finding.kind().scope() != Scope.SERVICES
-                        ? Html.of("{}", reason)
-                        : line(
-                                finding.key()
-                                        .map(key -> names.link(KeyNames.path(key), finding.name()))
-                                        .orElse(Html.of("{}", finding.name())),
-                                finding);
+        if (finding.kind().scope() != Scope.SERVICES) {
+            return finding.kind() == Kind.CONVICTED_REPLICA
+                    ? Html.of("<a href='#conviction-{}'>{}</a>", newestConviction(finding), finding.reason())
+                    : Html.of("{}", finding.reason());
+        }
+        Optional<Html> ofKey = finding.key().map(key -> names.link(KeyNames.path(key), finding.name()));
+        Html subject = switch (finding.kind()) {
+            case STALE_CHANNEL, DETECTION_OFF -> names.link(ChannelPage.path(finding.subject()), finding.name());
+            case TYPE_WITHOUT_SELLERS -> Html.of("type {} {}", finding.subject(), Html.quoted(finding.name()));
+            default -> ofKey.orElse(Html.of("{}", finding.name()));
         };
+        Html badge = Html.when(finding.owner() == Owner.OTHER, " <span class='badge'>unnamed owner</span>");
+        return verdictOf(finding).orElse(Html.of("{}: {}{}", subject, finding.reason(), badge));
     }
 
-    private static Html line(Html subject, Finding finding) {
-        return Html.of(
-                "{}: {}{}",
-                subject,
-                finding.reason(),
-                Html.when(finding.owner() == Owner.OTHER, " <span class='badge'>unnamed owner</span>"));
+    private Optional<Long> newestConviction(Finding finding) {
+        return snapshot.replicas().stream()
+                .flatMap(record -> record.convictions().reversed().stream())
+                .filter(conviction -> conviction.key().toHex().equals(finding.subject()))
+                .map(Conviction::number)
+                .findFirst();
     }
 
-    /** It leads to the newest verdict on that offense, if the page has one. */
-    private Html charge(Finding finding, ClientId key) {
+    /** A link to the newest verdict behind a finding of the court, if the page has one. */
+    private Optional<Html> verdictOf(Finding finding) {
         return snapshot.court().stream()
                 .flatMap(court -> court.convictions().stream())
-                .filter(verdict ->
-                        verdict.accused().equals(key) && verdict.offense().equals(finding.reason()))
-                .filter(verdict -> finding.evidence().equals(Optional.of(verdict.evidenceClass())))
+                .filter(verdict -> verdict.offense().equals(finding.reason())
+                        && verdict.accused().toHex().equals(finding.subject())
+                        && finding.evidence().equals(Optional.of(verdict.evidenceClass())))
                 .findFirst()
-                .map(verdict -> charge(
-                        verdict,
-                        Html.of(
-                                "<bdi>{}</bdi>{}",
-                                VerdictSection.gist(verdict),
-                                verdict.victim()
-                                        .filter(_ -> verdict.ground() instanceof Verdict.Alarm)
-                                        .map(victim -> Html.of(", against {}", names.unlinked(victim))))))
-                .orElseGet(() -> line(names.of(key), finding));
+                .map(verdict -> {
+                    Optional<Html> victim = verdict.victim()
+                            .filter(_ -> verdict.ground() instanceof Verdict.Alarm)
+                            .map(key -> Html.of(", against {}", names.unlinked(key)));
+                    return charge(verdict, Html.of("<bdi>{}</bdi>{}", VerdictSection.gist(verdict), victim));
+                });
     }
 
     private Html charge(Verdict verdict, Html reason) {

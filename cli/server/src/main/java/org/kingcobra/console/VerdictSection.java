@@ -43,18 +43,20 @@ import org.kingcobra.mac.Payment;
 /** The verdicts by their kind of evidence, each with its evidence, its error and its receipt; and the authority's lifts. */
 final class VerdictSection {
     private static final int SHOWN = 5;
-    private static final int BYTES_SHOWN = 96;
+
+    /** A list of verdicts cuts their evidence. */
+    static final int BYTES_SHOWN = 96;
 
     private final ConsoleSnapshot snapshot;
     private final KeyNames names;
-    private final boolean isLive;
+    private final int bytesShown;
     private final List<Verdict> verdicts = new ArrayList<>();
     private final List<Lifted> lifts = new ArrayList<>();
 
-    VerdictSection(ConsoleSnapshot snapshot, KeyNames names, boolean isLive) {
+    VerdictSection(ConsoleSnapshot snapshot, KeyNames names, int bytesShown) {
         this.snapshot = snapshot;
         this.names = names;
-        this.isLive = isLive;
+        this.bytesShown = bytesShown;
         snapshot.court().ifPresent(court -> {
             verdicts.addAll(court.convictions());
             verdicts.addAll(court.decisions());
@@ -75,7 +77,8 @@ final class VerdictSection {
         return Optional.of(new Section(
                 "verdicts",
                 "Verdicts",
-                "Open a verdict for its evidence" + (isLive ? ", its error and its receipt." : " and its error.")
+                "Open a verdict for its evidence"
+                        + (names.isLive() ? ", its error and its receipt." : " and its error.")
                         + (isCut
                                 ? " The page shows at most the newest " + ConsoleReader.CONVICTIONS_MAX
                                         + " convictions and " + ConsoleReader.DECISIONS_MAX + " cases."
@@ -159,11 +162,10 @@ final class VerdictSection {
                 Html.when(isLifted(verdict), " <span class='badge'>lifted</span>"),
                 gist(verdict),
                 verdict.at(),
-                facts(verdict, BYTES_SHOWN));
+                facts(verdict));
     }
 
-    /** The evidence is cut after so many characters. */
-    Html facts(Verdict verdict, int shown) {
+    Html facts(Verdict verdict) {
         return Html.of(
                 "{}{}{}{}{}",
                 fact(
@@ -174,7 +176,7 @@ final class VerdictSection {
                                 key(verdict.accused()))),
                 verdict.victim()
                         .map(victim -> fact(verdict.outcome().isPresent() ? "Claimant" : "Victim", names.of(victim))),
-                ground(verdict, shown),
+                ground(verdict),
                 Html.when(verdict.outcome().isEmpty(), "{}", fact("Sentence", sentence(verdict))),
                 receipt(ConsolePage.VERDICT_PATH + verdict.number(), "verdict-" + verdict.number()));
     }
@@ -209,15 +211,12 @@ final class VerdictSection {
                 + Html.count(panel.seats(), "arbiter");
     }
 
-    private Stream<Html> ground(Verdict verdict, int shown) {
+    private Stream<Html> ground(Verdict verdict) {
         if (verdict.ground() instanceof Verdict.Proof proof) {
             return Stream.of(
                     fact(
                             "Evidence",
-                            Html.of(
-                                    "<bdi>{}</bdi>{}",
-                                    Statuses.render(proof.subject()),
-                                    bytes(proof.evidence(), shown))),
+                            Html.of("<bdi>{}</bdi>{}", Statuses.render(proof.subject()), bytes(proof.evidence()))),
                     fact("Error", "None, if the code that verified it is right."),
                     fact(
                             "Bond",
@@ -245,7 +244,7 @@ final class VerdictSection {
                         .flatMap(MoneyTrail::disputed)
                         .map(money -> fact("Award", award(decision, money)))
                         .stream(),
-                hearing(decision.matter(), decision.panels(), shown),
+                hearing(decision.matter(), decision.panels()),
                 Stream.of(fact("Error", error(decision))));
     }
 
@@ -269,12 +268,12 @@ final class VerdictSection {
     }
 
     /** The evidence for the arbiters, and their votes so far. */
-    Stream<Html> hearing(Matter matter, List<Panel> panels, int shown) {
+    Stream<Html> hearing(Matter matter, List<Panel> panels) {
         return Streams.concat(
                 Stream.of(
                         fact("Subject", Html.quoted(matter.subject())),
-                        fact(matter.type().isPresent() ? "Request" : "Evidence", bytes(matter.request(), shown))),
-                matter.reply().stream().map(reply -> fact("Reply", bytes(reply, shown))),
+                        fact(matter.type().isPresent() ? "Request" : "Evidence", bytes(matter.request()))),
+                matter.reply().stream().map(reply -> fact("Reply", bytes(reply))),
                 matter.money().stream().flatMap(this::money),
                 IntStream.range(0, panels.size())
                         .mapToObj(round -> fact(round == 0 ? "Panel" : "Appeal", votes(panels.get(round)))));
@@ -368,7 +367,7 @@ final class VerdictSection {
                         detections.keys().get(verdict.accused()))
                 .flatMap(record -> record.integrity().sentence());
         if (isLifted(verdict)) {
-            return Html.of("The authority has <a href='{}#lifts'>lifted</a> it.", isLive ? "/" : "");
+            return Html.of("The authority has <a href='{}#lifts'>lifted</a> it.", names.isLive() ? "/" : "");
         } else if (!verdict.suspends()
                 && current.filter(sentence -> sentence.verdict() == verdict.number())
                         .isEmpty()) {
@@ -404,7 +403,7 @@ final class VerdictSection {
     }
 
     private Html receipt(String path, String name) {
-        return isLive ? download(path, name) : Html.EMPTY;
+        return names.isLive() ? download(path, name) : Html.EMPTY;
     }
 
     static Html download(String path, String name) {
@@ -419,13 +418,13 @@ final class VerdictSection {
     }
 
     /** The start of the bytes, as text if they are text. */
-    private static Html bytes(ByteString bytes, int shown) {
+    private Html bytes(ByteString bytes) {
         String text = bytes.toStringUtf8();
         boolean isText = bytes.isValidUtf8() && !CharMatcher.inRange('\0', '\b').matchesAnyOf(text);
         String whole = isText ? text : HexFormat.of().formatHex(bytes.toByteArray());
         return Html.of(
                 "{}<small>{}, SHA-256 <code>{}</code></small>",
-                Html.when(!bytes.isEmpty(), "<samp><bdi>{}</bdi></samp>", Ascii.truncate(whole, shown, "…")),
+                Html.when(!bytes.isEmpty(), "<samp><bdi>{}</bdi></samp>", Ascii.truncate(whole, bytesShown, "…")),
                 Html.count(bytes.size(), "byte"),
                 Digest.of(bytes).abbreviated());
     }

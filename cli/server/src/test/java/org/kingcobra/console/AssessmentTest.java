@@ -93,7 +93,7 @@ class AssessmentTest {
                     new Finding(kind, "x", "x", Owner.NAMED, evidence, "the planted reason", Optional.empty());
             ServiceHealth health = ServiceHealth.of(WaitingWork.NONE, List.of(finding));
             ConsoleSnapshot snapshot = ConsoleSnapshot.ofHealth(
-                            Digest.ZERO, Map.of(), Optional.of(Instant.EPOCH), Optional.empty(), health, List.of())
+                            Digest.ZERO, Optional.of(Instant.EPOCH), Optional.empty(), health, List.of())
                     .withStatus(READY, Optional.empty());
             Topic topic = Iterables.getOnlyElement(new Assessment(snapshot, Optional.empty()).topics());
 
@@ -134,7 +134,9 @@ class AssessmentTest {
                 "calm",
                 "Nobody is convicted or suspended.");
 
-        assertThrows(Governance.MoreApprovalsNeededException.class, () -> new GroupAuthority(group.client("acme")).suspend("bolt"));
+        assertThrows(
+                Governance.MoreApprovalsNeededException.class,
+                () -> new GroupAuthority(group.client("acme")).suspend("bolt"));
         GroupAuthority cedar = new GroupAuthority(group.client("cedar"));
         cedar.approve(cedar.proposals().getFirst());
         ConsoleSnapshot suspended = snapshot("acme");
@@ -157,7 +159,7 @@ class AssessmentTest {
         assertHeadline(unchecked, "unknown-text", "Checking the replicas.");
         assertLacks(unchecked, "health good", "tolerated");
 
-        String unread = overview(ConsoleSnapshot.unread(Digest.ZERO, Map.of()).withStatus(READY, Optional.empty()));
+        String unread = overview(ConsoleSnapshot.unread(Digest.ZERO).withStatus(READY, Optional.empty()));
         assertLacks(between(unread, "summary", "replicas"), "calm", "good");
 
         new GroupAuthority(group.client("acme")).permit(ServiceHarness.identity("clerk"));
@@ -172,10 +174,7 @@ class AssessmentTest {
         Finding problem = Finding.ofFailure(
                 new CompletionException(new ClientNotPermittedException(ClientId.AUTHORITY, /* isSuspended= */ true)));
         ConsoleSite site = new ConsoleSite(
-                group.client("acme"),
-                ConsoleSnapshot.unread(Digest.ZERO, Map.of()),
-                GroupActivity.NONE,
-                Optional.of(problem));
+                group.client("acme"), ConsoleSnapshot.unread(Digest.ZERO), GroupActivity.NONE, Optional.of(problem));
         for (String path : List.of("/", "/coin/1")) {
             String page = site.page(path, Map.of()).html();
             assertHas(between(page, "main", "legend"), "This key is not served", "party is suspended");
@@ -196,8 +195,8 @@ class AssessmentTest {
                 none.waiting(),
                 List.of(broken),
                 none.detections());
-        ConsoleSnapshot snapshot = ConsoleSnapshot.ofHealth(
-                Digest.ZERO, Map.of(), Optional.of(Instant.EPOCH), Optional.empty(), health, List.of());
+        ConsoleSnapshot snapshot =
+                ConsoleSnapshot.ofHealth(Digest.ZERO, Optional.of(Instant.EPOCH), Optional.empty(), health, List.of());
         assertHeadline(
                 overview(snapshot.withStatus(without(2), Optional.empty())),
                 "critical-text",

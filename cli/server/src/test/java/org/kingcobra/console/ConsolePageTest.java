@@ -146,7 +146,7 @@ class ConsolePageTest {
     void keysThatBeginAlikeShowMoreDigits() {
         ClientId one = new ClientId(ByteString.fromHex("0123456789a" + "0".repeat(53)));
         ClientId other = new ClientId(ByteString.fromHex("0123456789b" + "0".repeat(53)));
-        KeyNames names = new KeyNames(ConsoleSnapshot.unread(Digest.ZERO, Map.of(one, "x")), false);
+        KeyNames names = new KeyNames(ConsoleSnapshot.read(harness.client("authority"), Map.of(one, "x"), NOW), false);
         assertEquals("0123456789b000", names.text(other));
     }
 
@@ -209,7 +209,7 @@ class ConsolePageTest {
     void aGroupThatHasNotAnsweredIsNotCalledClean() {
         ConsoleSite site = new ConsoleSite(
                 harness.client("authority"),
-                ConsoleSnapshot.unread(Digest.ZERO, NAMES),
+                ConsoleSnapshot.unread(Digest.ZERO),
                 GroupActivity.NONE,
                 Optional.of(Finding.ofFailure(new NotSentException("no quorum"))));
         assertEquals(
@@ -277,7 +277,7 @@ class ConsolePageTest {
     @Test
     void oneReplicaCannotMakeUpTheHeadOrTheLeader() {
         String page = ConsolePage.html(
-                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0), Optional.empty()), List.of());
+                ConsoleSnapshot.unread(Digest.ZERO).withStatus(status(0, 0, 0, 0), Optional.empty()), List.of());
         String agreed = between(page, "replicas", "replica-0");
         assertHas(agreed, "follows replica 2", "at batch 7 is confirmed by 3 voters");
         assertLacks(agreed, "999");
@@ -294,7 +294,7 @@ class ConsolePageTest {
     @Test
     void oneReplicaCannotMakeUpAServiceOrItsStorage() {
         String page = ConsolePage.html(
-                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0), Optional.empty()), List.of());
+                ConsoleSnapshot.unread(Digest.ZERO).withStatus(status(0, 0, 0, 0), Optional.empty()), List.of());
         assertHas(between(page, "services", "replicas"), "shop", "2.0 KiB of 1.0 MiB");
         assertLacks(page, "invented");
     }

@@ -211,7 +211,7 @@ class ConsoleSiteTest {
         long other = town.pay("mallory", "bob", 5, "");
         reader = harness.client("alice");
 
-        assertHas(open("/"), "Partial view", "payment-" + own);
+        assertHas(open("/"), "Partial view", "/payment/" + own);
         assertHas(open(path("bob")), "Partial view", "<b>private</b>");
         assertHas(open(site(), "/payment/" + other, ConsoleSite.Outcome.NOT_FOUND), "hides it from this key");
         String coin = requireNonNull(Iterables.getLast(links(open("/payment/" + own), "")));
@@ -350,8 +350,10 @@ class ConsoleSiteTest {
         town.offer("mallory");
         assertEquals(List.of(), warnings());
         town.prove("mallory", "forgery", "deed");
-String suspended = "other " + ConsoleTown.key("mallory").abbreviated() + ": forgery";
-assertEquals(List.of("forecast: 1 offer, but no seller in good standing", suspended), warnings()); town.offer("alice"); assertEquals(List.of(suspended), warnings());
+        String suspended = "other " + ConsoleTown.key("mallory").abbreviated() + ": forgery";
+        assertEquals(List.of("forecast: 1 offer, but no seller in good standing", suspended), warnings());
+        town.offer("alice");
+        assertEquals(List.of(suspended), warnings());
     }
 
     @Test

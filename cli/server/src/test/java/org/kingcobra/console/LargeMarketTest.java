@@ -144,7 +144,7 @@ class LargeMarketTest {
 
         List<Finding.Kind> warnings = Lists.transform(snapshot.health().warnings(), Finding::kind);
         assertEquals(Collections.nCopies(5, Finding.Kind.SILENT_ARBITER), warnings.subList(0, 5));
-assertEquals(List.of(Finding.Kind.SUSPENDED_KEY), warnings.subList(5, warnings.size()));
+        assertEquals(List.of(Finding.Kind.SUSPENDED_KEY), warnings.subList(5, warnings.size()));
         List<ClientId> shown = Lists.transform(snapshot.court().orElseThrow().members(), MemberRecord::key);
         assertEquals(List.of(false, true), Lists.transform(last, shown::contains));
         assertTrue(ConsolePage.html(snapshot, List.of()).contains(shown.size() + " of 205 members"));

@@ -73,8 +73,8 @@ class ReplicaFindingsTest {
 
     private Assessment assess(Finding... ofServices) {
         ServiceHealth health = ServiceHealth.of(WaitingWork.NONE, List.of(ofServices));
-        ConsoleSnapshot snapshot = ConsoleSnapshot.ofHealth(
-                ONE, Map.of(), Optional.of(Instant.EPOCH), Optional.empty(), health, List.of());
+        ConsoleSnapshot snapshot =
+                ConsoleSnapshot.ofHealth(ONE, Optional.of(Instant.EPOCH), Optional.empty(), health, List.of());
         return new Assessment(snapshot.withStatus(new GroupStatus(replicas), Optional.empty()), Optional.empty());
     }
 

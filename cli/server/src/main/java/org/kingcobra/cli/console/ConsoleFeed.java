@@ -125,7 +125,7 @@ final class ConsoleFeed implements AutoCloseable {
         CompletableFuture<?> reported = status.refresh();
         await(path.equals("/") ? CompletableFuture.allOf(state.refresh(), reported) : state.refresh(), WAIT);
         OnDemandValue.Latest<ConsoleSnapshot> agreed = state.latest();
-        ConsoleSnapshot snapshot = agreed.value().orElseGet(() -> ConsoleSnapshot.unread(client.groupId(), Map.of()));
+        ConsoleSnapshot snapshot = agreed.value().orElseGet(() -> ConsoleSnapshot.unread(client.groupId()));
         return new ConsoleSite(
                         client,
                         status.latest()

@@ -180,7 +180,7 @@ public final class StatusCommand extends Subcommand {
         GroupStatus status = poll(config, identity);
         boolean isReadable = status.faultsStillTolerated() >= 0
                 && status.split().filter(Split::isOfTheService).isEmpty();
-        ConsoleSnapshot unread = ConsoleSnapshot.unread(Digest.ZERO, Map.of());
+        ConsoleSnapshot unread = ConsoleSnapshot.unread(Digest.ZERO);
         ConsoleSnapshot snapshot =
                 (isReadable ? read(config, identity, unread) : unread).withStatus(status, config.historyId());
         Assessment assessment = new Assessment(snapshot, problem);
@@ -304,12 +304,7 @@ public final class StatusCommand extends Subcommand {
                     client::call, ConsoleSnapshot.namesOf(config, parties.getOrDefault(client.key(), "")));
             ServiceHealth health = ServiceHealth.read(client::call, names, Instant.now());
             ConsoleSnapshot read = ConsoleSnapshot.ofHealth(
-                    client.groupId(),
-                    names,
-                    Optional.of(health.now()),
-                    record,
-                    health,
-                    ConsoleReader.readShares(client));
+                    client.groupId(), Optional.of(health.now()), record, health, ConsoleReader.readShares(client));
             return config.chain()
                     .newest()
                     .authority()
@@ -319,8 +314,7 @@ public final class StatusCommand extends Subcommand {
                     .orElse(read);
         } catch (ClientException | RefusedException e) {
             problem = Optional.of(Finding.ofFailure(e));
-            return ConsoleSnapshot.ofHealth(
-                    unread.group(), Map.of(), Optional.empty(), record, unread.health(), List.of());
+            return ConsoleSnapshot.ofHealth(unread.group(), Optional.empty(), record, unread.health(), List.of());
         }
     }
 

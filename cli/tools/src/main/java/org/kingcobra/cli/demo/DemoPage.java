@@ -11,7 +11,6 @@ import org.kingcobra.court.Court;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.Population;
-import org.kingcobra.demo.Scorecard;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
@@ -21,9 +20,6 @@ import org.kingcobra.picture.FlowPicture;
 
 /** The console's page of a cloud, with the comparison with the true offenders, and the flow of all money. */
 final class DemoPage {
-    private static final List<String> COLUMNS =
-            List.of("Offense", "Ground", "Offenders", "Caught", "Precision", "Recall", "Delay in rounds");
-
     private DemoPage() {}
 
     static String of(Population population, Cloud cloud, CloudReport report) {
@@ -33,8 +29,8 @@ final class DemoPage {
                 report.setting() + " The table compares the group's convictions with the true offenders of seed "
                         + population.seed() + ". " + DemoText.errors(population, report.score()),
                 Html.table(
-                        COLUMNS,
-                        report.score().offenses().stream().map(DemoPage::cells).toList()));
+                        DemoText.HEADINGS,
+                        report.score().offenses().stream().map(DemoText::cells).toList()));
         return ConsolePage.html(
                 ConsoleSnapshot.read(cloud.reader(), cloud.names(), cloud.end()),
                 List.of(detection, flow(cloud)),
@@ -57,18 +53,7 @@ final class DemoPage {
         return new ConsolePage.Section(
                 "flow",
                 "Flow",
-                "The money that has changed hands, without minting and without the court's bonds, fees and payouts.",
+                "The money that has changed hands, without minting and without the court's bonds, fees and payouts. On a narrow screen, scroll it sideways.",
                 Html.of("<div class='card flow'>{}</div>", Html.trusted(FlowPicture.svg(trade, Set.of()))));
-    }
-
-    private static List<Object> cells(Scorecard.Row row) {
-        return List.of(
-                row.name(),
-                DemoText.ground(row),
-                row.offenders(),
-                row.caught(),
-                DemoText.percent(row.precision()),
-                DemoText.percent(row.recall()),
-                DemoText.delay(row));
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.demo;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,9 @@ import org.kingcobra.demo.StrategyResult;
 
 /** The demo's report as text. A file of readings names its sensors and rounds, so each line is escaped. */
 final class DemoText {
+    static final List<String> HEADINGS =
+            List.of("Offense", "Ground", "Offenders", "Caught", "Precision", "Recall", "Delay in rounds");
+
     private static final int COLUMNS = 116;
     private static final String INDENT = "   ";
     private static final String ROW = "%-20s %-6s %9s %7s %10s %7s   %s";
@@ -33,17 +37,11 @@ final class DemoText {
             chapter.lines().forEach(line -> lines.addAll(wrapped(INDENT, line)));
         }
         lines.add("");
-        lines.add(String.format(
-                Locale.ROOT,
-                ROW,
-                "offense",
-                "ground",
-                "offenders",
-                "caught",
-                "precision",
-                "recall",
-                "delay in rounds"));
-        report.score().offenses().forEach(row -> lines.add(row(row)));
+        lines.add(Ascii.toLowerCase(String.format(Locale.ROOT, ROW, HEADINGS.toArray())));
+        report.score()
+                .offenses()
+                .forEach(row ->
+                        lines.add(String.format(Locale.ROOT, ROW, cells(row).toArray())));
         lines.add(errors(population, report.score()));
         lines.add(report.score().named() + " of " + population.corrupt() + " corrupt members are identified.");
         if (!strategies.isEmpty()) {
@@ -69,10 +67,8 @@ final class DemoText {
         return String.join("\n", lines) + "\n";
     }
 
-    private static String row(Scorecard.Row row) {
-        return String.format(
-                Locale.ROOT,
-                ROW,
+    static List<Object> cells(Scorecard.Row row) {
+        return List.of(
                 row.name(),
                 ground(row),
                 row.offenders(),
@@ -86,11 +82,11 @@ final class DemoText {
         return row.isProvable() ? "proof" : "alarm";
     }
 
-    static String percent(OptionalDouble share) {
+    private static String percent(OptionalDouble share) {
         return share.isPresent() ? (int) Math.floor(100 * share.getAsDouble() + 1e-9) + " %" : "-";
     }
 
-    static String delay(Scorecard.Row row) {
+    private static String delay(Scorecard.Row row) {
         if (row.caught() == 0) {
             return "-";
         }

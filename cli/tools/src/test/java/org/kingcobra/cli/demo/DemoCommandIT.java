@@ -79,6 +79,7 @@ class DemoCommandIT {
         for (String part : List.of(
                 "<td data-label='Recall'>100 %</td>",
                 "<section id='verdicts'>",
+                "This is a demo.",
                 "42 payments · volume 610<",
                 "<title>buyer-3 → seller-2: 140<",
                 "seller-0")) {
