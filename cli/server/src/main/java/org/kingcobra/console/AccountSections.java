@@ -32,6 +32,14 @@ record AccountSections(Client client, KeyNames names, Amounts amounts, ClientId 
         return Stream.of(holds(), payments(before), Section.of(coins, "coins", "Coins", lead, chips));
     }
 
+    Html figures(Balance balance) {
+        Html free =
+                Html.figure(balance.isFrozen() ? "balance, frozen" : "balance", amounts.text(balance.value(), asset));
+        return balance.escrowed() == 0
+                ? free
+                : Html.of("{}{}", free, Html.figure("in escrow", amounts.text(balance.escrowed(), asset)));
+    }
+
     private Optional<Section> holds() {
         List<List<Object>> rows = Stream.of(Side.values())
                 .flatMap(side -> client.call(new EscrowsOfAccount(key, side, Optional.empty()).in(asset)).stream())
@@ -46,11 +54,9 @@ record AccountSections(Client client, KeyNames names, Amounts amounts, ClientId 
     }
 
     private List<Object> cells(EscrowState hold) {
+        Html end = hold.deadline().map(at -> Html.of("refunded at {}", at)).orElse(Html.of("held by a service"));
         return List.of(
-                Html.of(
-                        "{}{}",
-                        hold.deadline().map(at -> Html.of("refunded at {}", at)).orElse(Html.of("held by a service")),
-                        MoneySection.reference(hold.reference())),
+                Html.of("{}{}", end, MoneySection.reference(hold.reference())),
                 names.of(hold.payer()),
                 names.of(hold.payee()),
                 amounts.text(hold.value(), asset));
@@ -61,14 +67,13 @@ record AccountSections(Client client, KeyNames names, Amounts amounts, ClientId 
         if (page.payments().isEmpty()) {
             return Optional.empty();
         }
-        Map<Long, Long> balances =
-                client.call(new StatementOf(key, page.payments().getLast().number() - 1).in(asset)).lines().stream()
-                        .collect(Collectors.toMap(line -> line.payment().number(), StatementLine::balance));
-        return Optional.of(new Section(
-                "payments",
-                amounts.hasSeveral() ? "Payments in " + asset : "Payments",
-                "Newest first. The balance after each includes money in escrow. The ledger keeps payments for a limited time.",
-                new MoneySection(names, amounts)
-                        .payments(page, Optional.of(key), balances, AssetPages.path(key, asset), before)));
+        long after = page.payments().getLast().number() - 1;
+        Map<Long, Long> balances = client.call(new StatementOf(key, after).in(asset)).lines().stream()
+                .collect(Collectors.toMap(line -> line.payment().number(), StatementLine::balance));
+        Html table = new MoneySection(names, amounts)
+                .payments(page, Optional.of(key), balances, AssetPages.path(key, asset), before);
+        String lead = "Newest first. A balance includes money in escrow. The ledger keeps payments for a limited time.";
+        return Optional.of(
+                new Section("payments", amounts.hasSeveral() ? "Payments in " + asset : "Payments", lead, table));
     }
 }

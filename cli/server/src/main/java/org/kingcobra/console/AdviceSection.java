@@ -41,16 +41,18 @@ record AdviceSection(CourtState court, KeyNames names) {
                         Html.when(seeds.size() > 3, " and {}", Html.count(seeds.size() - 3L, "other seed"))),
                 court.merit().stream()
                         .filter(score -> !score.isSeed())
-                        .map(
-                                score -> Html.of(
-                                        "<li class='merit'>{}<span class='score'>{} <span>{}</span></span>{}</li>",
-                                        names.of(score.member()),
-                                        Html.bar("", Math.round(100 * score.merit()), 100),
-                                        Html.share(score.merit()),
-                                        Html.when(
-                                                score.isRingSuspect(),
-                                                "<small>Few of its good ratings can be traced to a trusted member (a seed).</small>")))
+                        .map(this::score)
                         .toList());
+    }
+
+    private Html score(Merit.Score<ClientId> score) {
+        String ring = "<small>Few of its good ratings can be traced to a trusted member (a seed).</small>";
+        return Html.of(
+                "<li class='merit'>{}<span class='score'>{} <span>{}</span></span>{}</li>",
+                names.of(score.member()),
+                Html.bar("", Math.round(100 * score.merit()), 100),
+                Html.share(score.merit()),
+                Html.when(score.isRingSuspect(), ring));
     }
 
     private Optional<Html> notes() {

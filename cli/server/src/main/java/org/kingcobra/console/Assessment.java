@@ -3,6 +3,7 @@ package org.kingcobra.console;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.FaultRecord.Availability;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.status.Split;
@@ -31,7 +33,7 @@ public final class Assessment {
     private static final int NAMES_SHOWN = 5;
 
     /** The alert waits for an hour too, because each restart misses an interval. */
-    private static final int ABSENT_INTERVALS_MIN = 60 / FaultRecord.Availability.INTERVAL_MINUTES;
+    private static final int ABSENT_INTERVALS_MIN = 60 / Availability.INTERVAL_MINUTES;
 
     /** The findings of one kind and one class of evidence. */
     public record Topic(
@@ -94,8 +96,8 @@ public final class Assessment {
     private void ofRecord(FaultRecord record) {
         for (Conviction conviction : record.convictions().reversed()) {
             ReplicaKey accused = record.accused(conviction);
-            String reason = accused.name() + " " + conviction.describeOffense() + "; "
-                    + ReplicaSection.consequence(record, conviction) + ".";
+            String reason =
+                    accused.name() + " " + conviction.describeOffense() + "; " + consequence(record, conviction) + ".";
             if (conviction.lift().isEmpty()) {
                 found.add(Finding.against(Kind.CONVICTED_REPLICA, accused, EvidenceClass.PROOF, reason));
             }
@@ -106,15 +108,28 @@ public final class Assessment {
                 .ifPresent(advice -> found.add(new Finding(
                         Kind.CONVICTED_VOTER, voters, voters, Owner.NAMED, proof, advice, Optional.empty())));
         for (FaultRecord.Entry entry : record.replicas()) {
-            FaultRecord.Availability heard = entry.availability();
+            Availability heard = entry.availability();
             ReplicaKey replica = new ReplicaKey(entry.key(), entry.id(), entry.party(), /* isRetired= */ false);
             if (heard.intervals() - heard.present() >= ABSENT_INTERVALS_MIN) {
-                String reason = "the group has heard from " + replica.name() + " in " + heard.present()
-                        + " of the last " + heard.intervals() + " intervals of "
-                        + FaultRecord.Availability.INTERVAL_MINUTES + " minutes.";
+                String reason = "the group has heard from " + replica.name() + " in " + intervals(heard) + ".";
                 found.add(Finding.against(Kind.ABSENT_REPLICA, replica, EvidenceClass.STATISTICAL, reason));
             }
         }
+    }
+
+    static String intervals(Availability heard) {
+        return heard.present() + " of " + Html.count(heard.intervals(), "interval") + " of "
+                + Availability.INTERVAL_MINUTES + " min";
+    }
+
+    /** What has become of a replica whose conviction stands. */
+    public static String consequence(FaultRecord record, Conviction conviction) {
+        Optional<String> replaced = conviction.replacedBy().map(id -> "replaced by standby " + id);
+        return record.replicas().stream()
+                .filter(entry -> entry.key().equals(conviction.key()))
+                .findFirst()
+                .map(entry -> entry.isSkipped() ? "skipped as leader" : "still a member")
+                .orElse(replaced.orElse("no longer a member"));
     }
 
     private void ofParties(List<PartyUsage> parties) {
@@ -132,7 +147,9 @@ public final class Assessment {
 
     /** The worst comes first. It is empty only if the group is known to be healthy. */
     public List<Topic> topics() {
-        return Multimaps.index(found, each -> Map.entry(each.kind(), each.evidence())).asMap().values().stream()
+        Map<?, Collection<Finding>> groups = Multimaps.index(found, each -> Map.entry(each.kind(), each.evidence()))
+                .asMap();
+        return groups.values().stream()
                 .map(alike -> topic(List.copyOf(alike)))
                 .sorted(Comparator.comparing(Topic::severity)
                         .thenComparing(Topic::kind)
@@ -148,13 +165,8 @@ public final class Assessment {
                 .replaceAll("(\\w+)\\|(\\w+)", alike.size() == 1 ? "$1" : "$2")
                 .replace("#", services.count(kind, alike.size()))
                 .replace("@", alike.stream().map(Finding::name).distinct().collect(Collectors.joining(" and ")));
-        return new Topic(
-                kind,
-                alike.getFirst().evidence(),
-                isNotice ? Severity.INFO : kind.severity,
-                headline,
-                services.advice(kind),
-                alike);
+        Severity severity = isNotice ? Severity.INFO : kind.severity;
+        return new Topic(kind, alike.getFirst().evidence(), severity, headline, services.advice(kind), alike);
     }
 
     public boolean hasOutage() {

@@ -32,6 +32,11 @@ record CasePage(Client client, KeyNames names, VerdictSection verdicts) {
 
     private Html open(CourtCase open) {
         Matter matter = open.matter();
+        Html awaited = Html.of(
+                "{}: {}<small>{}</small>",
+                CaseSection.step(open),
+                names.list(open.awaited()),
+                CaseSection.timeLimit(open));
         return Html.of(
                 "{}<ol class='steps'>{}</ol><dl class='card'>{}{}{}</dl>",
                 Html.heading(
@@ -44,13 +49,7 @@ record CasePage(Client client, KeyNames names, VerdictSection verdicts) {
                                 "<li aria-current='{}'>{}</li>",
                                 phase == open.phase() ? "step" : "false",
                                 Html.words(phase))),
-                Html.fact(
-                        "Waits for",
-                        Html.of(
-                                "{}: {}<small>{}</small>",
-                                CaseSection.step(open),
-                                names.list(open.awaited()),
-                                CaseSection.timeLimit(open))),
+                Html.fact("Waits for", awaited),
                 Html.fact("Claimant", names.of(matter.claimant())),
                 verdicts.hearing(matter, open.panels()));
     }

@@ -32,20 +32,15 @@ record CaseSection(CourtState court, KeyNames names) {
 
     /** The cases in which a key is a litigant or has a step to take. */
     Optional<Section> sectionOf(ClientId key) {
-        return Optional.of(court.openCases().stream()
-                        .filter(open -> open.matter().accused().equals(key)
-                                || open.matter().claimant().equals(key)
-                                || open.awaited().contains(key))
-                        .toList())
-                .filter(own -> !own.isEmpty() || isCut(court))
-                .map(own -> new Section(
-                        "cases",
-                        "Cases",
-                        "An open case is only a claim."
-                                + (isCut(court)
-                                        ? " Only the group's oldest " + ConsoleReader.OPEN_CASES_MAX + " were searched."
-                                        : ""),
-                        own.isEmpty() ? Html.none("It has no part in those.") : table(own)));
+        List<CourtCase> own = court.openCases().stream()
+                .filter(open -> open.matter().accused().equals(key)
+                        || open.matter().claimant().equals(key)
+                        || open.awaited().contains(key))
+                .toList();
+        String lead = "An open case is only a claim."
+                + (isCut(court) ? " Only the group's oldest " + ConsoleReader.OPEN_CASES_MAX + " were searched." : "");
+        Html body = own.isEmpty() ? Html.none("It has no part in those.") : table(own);
+        return Section.of(isCut(court) ? court.openCases() : own, "cases", "Cases", lead, body);
     }
 
     private Html table(List<CourtCase> cases) {

@@ -9,10 +9,12 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
+import org.kingcobra.console.Finding.Kind;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.ContractScore;
+import org.kingcobra.fusion.service.FusedValue;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 
@@ -58,6 +60,9 @@ record ChannelPage(Client client, ServiceHealth health, KeyNames names) {
         BigDecimal seconds =
                 BigDecimal.valueOf(rules.closeRule().period().toMillis(), 3).stripTrailingZeros();
         SensorSection parts = new SensorSection(health, names);
+        Optional<String> stale = Optional.of(channel.sensors().summary())
+                .filter(health::isStale)
+                .map(each -> health.stale(each).reason() + ". " + health.advice(Kind.STALE_CHANNEL));
         return Html.of(
                 "{}{}<div class='card large'>{}{}</div>",
                 Html.heading(
@@ -72,13 +77,8 @@ record ChannelPage(Client client, ServiceHealth health, KeyNames names) {
                                         "half-width {} <bdi>{}</bdi>",
                                         half.toString(),
                                         rules.unit().name()))),
-                Optional.of(channel.sensors().summary())
-                        .filter(health::isStale)
-                        .map(health::stale)
-                        .map(warning -> Html.of(
-                                "<p class='warning'><span><b>This channel is stale:</b> {}. {}</span></p>",
-                                warning.reason(),
-                                health.advice(warning.kind()))),
+                stale.map(reason ->
+                        Html.of("<p class='warning'><span><b>This channel is stale:</b> {}</span></p>", reason)),
                 parts.values(channel),
                 Html.pager(
                         path(config.channel()),
@@ -99,12 +99,11 @@ record ChannelPage(Client client, ServiceHealth health, KeyNames names) {
     }
 
     private static List<Object> cells(ClosedRound round, ChannelRules rules) {
-        return round.result() instanceof FusionResult.Fused fused
-                ? List.of(
-                        round.time(),
-                        Html.number(rules.unit().decimal(fused.estimate().value())),
-                        SensorSection.bounds(fused, rules.unit()),
-                        fused.present() + " of " + rules.sensors().size())
-                : List.of(round.time(), "none: " + Html.words(round.result().outcome()), "–", "–");
+        if (round.result() instanceof FusionResult.Fused fused) {
+            FusedValue value = round.value().orElseThrow();
+            String present = fused.present() + " of " + rules.sensors().size();
+            return List.of(round.time(), Html.number(value.estimate()), SensorSection.bounds(value), present);
+        }
+        return List.of(round.time(), "none: " + Html.words(round.result().outcome()), "–", "–");
     }
 }

@@ -14,10 +14,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.console.Assessment.Topic;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
+import org.kingcobra.console.ConsoleSnapshot.MoneyState;
 import org.kingcobra.console.Finding.Kind;
 
-/** A page of the console as one HTML document. It is a pure function of a snapshot, and refers to no other file or host. */
-public final class ConsolePage {
+/**
+ * A page of the console as one HTML document. It is a pure function of a snapshot, and refers to no other file or host.
+ * The problem says why the snapshot is stale, if it is.
+ */
+public record ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String policy, Optional<Finding> problem) {
     /** A live page links to this path, followed by a verdict's number, for the receipt. */
     public static final String VERDICT_PATH = "/receipts/verdict/";
 
@@ -61,21 +65,6 @@ public final class ConsolePage {
         }
     }
 
-    private final ConsoleSnapshot snapshot;
-    private final KeyNames names;
-    private final boolean isLive;
-    private final String policy;
-    private final Optional<Finding> problem;
-
-    /** The problem says why the snapshot is stale, if it is. */
-    ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String policy, Optional<Finding> problem) {
-        this.snapshot = snapshot;
-        this.names = names;
-        isLive = names.isLive();
-        this.policy = policy;
-        this.problem = problem;
-    }
-
     /**
      * The overview without a script, to be saved as the demo's report.
      *
@@ -91,6 +80,7 @@ public final class ConsolePage {
     }
 
     String overview(List<Section> extra, Html activity) {
+        boolean isLive = names.isLive();
         Assessment assessment = new Assessment(snapshot, problem);
         // A saved page says nothing about the replicas' readiness, and will never learn it.
         List<Topic> topics = assessment.topics().stream()
@@ -115,6 +105,14 @@ public final class ConsolePage {
     }
 
     private String document(String title, Html home, Html head, List<Section> sections, String query) {
+        boolean isLive = names.isLive();
+        String search =
+                "<form role='search' action='/search'><input id='query' type='search' name='q' value='{}' maxlength='{}' aria-label='Search' placeholder='Find name, key, number' required></form>";
+        String demo =
+                "<p class='todo'><b>This is a demo.</b> The group ran only for this report, and its offenders were told to misbehave.</p>";
+        String partial =
+                "<p class='todo' id='partial'><b>Partial view.</b> Only the accounts, payments and cases of this console's key and its clients are shown.</p>";
+
         return Html.of(
                         """
                         <!doctype html>
@@ -138,23 +136,13 @@ public final class ConsolePage {
                         names.link("/", "KingCobra"),
                         snapshot.group(),
                         snapshot.group().abbreviated(),
-                        Html.when(
-                                isLive,
-                                "<form role='search' action='/search'><input id='query' type='search' name='q' value='{}' maxlength='{}' aria-label='Search' placeholder='Find name, key, number' required></form>",
-                                query,
-                                SearchPage.QUERY_MAX),
+                        Html.when(isLive, search, query, SearchPage.QUERY_MAX),
                         home,
                         sections.stream().map(section -> Html.of("<a href='#{}'>{}</a>", section.id, section.title)),
                         problem.isPresent() ? "Stale" : isLive ? "Live" : "Demo",
                         banner(snapshot, problem),
-                        Html.when(
-                                !isLive,
-                                "<p class='todo'><b>This is a demo.</b> The group ran only for this report, and its offenders were told to misbehave.</p>"),
-                        Html.when(
-                                snapshot.money()
-                                        .filter(ConsoleSnapshot.MoneyState::isPartial)
-                                        .isPresent(),
-                                "<p class='todo' id='partial'><b>Partial view.</b> Only the accounts, payments and cases of this console's key and its clients are shown.</p>"),
+                        Html.when(!isLive, demo),
+                        Html.when(snapshot.money().filter(MoneyState::isPartial).isPresent(), partial),
                         head,
                         sections.stream().map(ConsolePage::section),
                         legend(snapshot),
@@ -228,11 +216,8 @@ public final class ConsolePage {
     }
 
     private static String hash(String inline) {
-        return "'sha256-"
-                + Base64.getEncoder()
-                        .encodeToString(
-                                Hashing.sha256().hashString(inline, UTF_8).asBytes())
-                + "'";
+        byte[] digest = Hashing.sha256().hashString(inline, UTF_8).asBytes();
+        return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
     }
 
     /** A browser hashes the text after it has normalized the line ends. */

@@ -16,7 +16,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.console.ConsoleSnapshot.AssetState;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
@@ -61,7 +60,6 @@ public final class ConsoleReader {
 
     private final Client client;
     private final CourtReader court;
-
     private final Set<ClientId> seeds;
 
     private List<Verdict> convictions = List.of();
@@ -72,7 +70,6 @@ public final class ConsoleReader {
     public ConsoleReader(Client client, Set<ClientId> seeds) {
         this.client = client;
         this.court = new CourtReader(client);
-
         this.seeds = ImmutableSortedSet.copyOf(seeds);
     }
 
@@ -96,35 +93,20 @@ public final class ConsoleReader {
                 readChannels(health),
                 Optional.of(health.assets()).filter(assets -> !assets.isEmpty()).map(this::readMoney),
                 Optional.empty(),
-                readShares(client));
+                Lookups.ifGoverning(new GroupAuthority(client)::forecasts));
     }
 
     /** Payments have their numbers in common, whatever their assets. */
     private MoneyState readMoney(List<AssetState> assets) {
         List<Payment> newest = assets.stream()
                 .filter(each -> each.supply().minted() > 0)
-                .flatMap(each ->
-                        client
-                                .call(new RecentPayments(Optional.empty(), 0)
-                                        .in(each.asset().name()))
-                                .payments()
-                                .stream())
+                .map(each ->
+                        new RecentPayments(Optional.empty(), 0).in(each.asset().name()))
+                .flatMap(query -> client.call(query).payments().stream())
                 .sorted(Comparator.comparingLong(Payment::number).reversed())
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .toList();
         return new MoneyState(newest, hasPartialView(client));
-    }
-
-    /** The forecasts that a client may see. Among parties, only their own keys and viewers see any. */
-    public static List<ShareForecast> readShares(Client client) {
-        try {
-            return new GroupAuthority(client).forecasts();
-        } catch (RefusedException e) {
-            if (e.is(CoreStatus.NOT_THE_AUTHORITY)) {
-                return List.of();
-            }
-            throw e;
-        }
     }
 
     /** Whether some accounts and cases are hidden from a client. Only a reader of all accounts may see the authority's. */
@@ -159,15 +141,12 @@ public final class ConsoleReader {
         List<Verdict> fresh = new ArrayList<>();
         int pageEnd = 0;
         while (fresh.size() == pageEnd && pageEnd < CONVICTIONS_MAX) {
-            long before = fresh.isEmpty()
-                    ? Long.MAX_VALUE
-                    : fresh.get(fresh.size() - 1).number();
+            long before = fresh.isEmpty() ? Long.MAX_VALUE : fresh.getLast().number();
             client.call(new ListConvictions(before)).stream()
                     .filter(verdict -> verdict.number() > known)
                     .forEach(fresh::add);
             pageEnd += CourtLimits.LISTED_CASES;
         }
-
         convictions = Stream.concat(fresh.stream(), convictions.stream())
                 .limit(CONVICTIONS_MAX)
                 .toList();
@@ -201,9 +180,8 @@ public final class ConsoleReader {
                 .sorted(Comparator.comparing((ChannelSummary channel) -> Finding.Owner.of(channel, health.names()))
                         .thenComparing(ChannelSummary::condition))
                 .limit(CHANNELS_MAX)
-                .flatMap(channel ->
-                        ChannelState.read(client, new GetLatest(channel.channel(), ROUNDS_SHOWN, Optional.empty()))
-                                .stream())
+                .map(channel -> new GetLatest(channel.channel(), ROUNDS_SHOWN, Optional.empty()))
+                .flatMap(latest -> ChannelState.read(client, latest).stream())
                 .toList();
     }
 }

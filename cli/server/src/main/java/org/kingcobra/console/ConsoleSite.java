@@ -14,8 +14,10 @@ import org.kingcobra.mac.CoinId;
 /**
  * The live pages of one snapshot, by their addresses. The overview shows the snapshot. Any other page takes names from it, and
  * sends a bounded number of queries of its own, each with a bounded answer.
+ *
+ * @param problem why the snapshot is stale, if it is
  */
-public final class ConsoleSite {
+public record ConsoleSite(Client client, ConsoleSnapshot snapshot, GroupActivity activity, Optional<Finding> problem) {
     private static final Pattern NUMBERED = Pattern.compile("/(coin|payment|case)/([1-9]\\d{0,17})");
     private static final Pattern KEY = Pattern.compile("/key/(\\p{XDigit}{64})");
 
@@ -29,23 +31,6 @@ public final class ConsoleSite {
     /** An HTML document. */
     public record Page(Outcome outcome, String html) {}
 
-    private final Client client;
-    private final ConsoleSnapshot snapshot;
-    private final GroupActivity activity;
-    private final Optional<Finding> problem;
-    private final KeyNames names;
-    private final ConsolePage frame;
-
-    /** The problem says why the snapshot is stale, if it is. */
-    public ConsoleSite(Client client, ConsoleSnapshot snapshot, GroupActivity activity, Optional<Finding> problem) {
-        this.client = client;
-        this.snapshot = snapshot;
-        this.activity = activity;
-        this.problem = problem;
-        names = new KeyNames(snapshot, true);
-        frame = new ConsolePage(snapshot, names, ConsolePage.LIVE_POLICY, problem);
-    }
-
     /**
      * The page at an address. While the snapshot is stale, it asks the group nothing.
      *
@@ -53,6 +38,8 @@ public final class ConsoleSite {
      * @throws org.kingcobra.bft.RefusedException if it refuses a query
      */
     public Page page(String path, Map<String, String> parameters) {
+        KeyNames names = new KeyNames(snapshot, true);
+        ConsolePage frame = new ConsolePage(snapshot, names, ConsolePage.LIVE_POLICY, problem);
         if (path.equals("/")) {
             return new Page(Outcome.FOUND, frame.overview(List.of(), activity.html()));
         }
@@ -62,7 +49,11 @@ public final class ConsoleSite {
                     Detail.message(problem.get().kind().headline, problem.get().reason());
             return new Page(Outcome.UNAVAILABLE, frame.detail(waiting, query));
         }
-        Optional<Detail> found = path.equals("/search") ? search(query) : detail(path, parameters);
+        // A whole key leads straight to its page.
+        String address = path.equals("/search") && KEY.matcher("/key/" + query).matches() ? "/key/" + query : path;
+        Optional<Detail> found = address.equals("/search")
+                ? Optional.of(new SearchPage(client, snapshot, names).read(query))
+                : detail(names, address, parameters);
         Detail absent = Detail.message(
                 "Not found",
                 "The group has no such record, no longer keeps it, or hides it from this key. Check the address, or search.");
@@ -70,14 +61,7 @@ public final class ConsoleSite {
                 found.isPresent() ? Outcome.FOUND : Outcome.NOT_FOUND, frame.detail(found.orElse(absent), query));
     }
 
-    /** A whole key leads straight to its page. */
-    private Optional<Detail> search(String query) {
-        return KEY.matcher("/key/" + query).matches()
-                ? detail("/key/" + query, Map.of())
-                : Optional.of(new SearchPage(client, snapshot, names).read(query));
-    }
-
-    private Optional<Detail> detail(String path, Map<String, String> parameters) {
+    private Optional<Detail> detail(KeyNames names, String path, Map<String, String> parameters) {
         Long before = Longs.tryParse(parameters.getOrDefault("before", "0"));
         Optional<String> after = Optional.ofNullable(parameters.get("after"));
         Matcher key = KEY.matcher(path);
@@ -96,16 +80,12 @@ public final class ConsoleSite {
             return Optional.empty();
         }
         long number = Long.parseLong(numbered.group(2));
+        MoneyPages money = new MoneyPages(client, names, names.amounts());
         return switch (numbered.group(1)) {
             case "coin" ->
-                new MoneyPages(client, names, names.amounts())
-                        .coin(
-                                new CoinId(number),
-                                before,
-                                after.map(Longs::tryParse).orElse(0L));
-            case "payment" ->
-                new MoneyPages(client, names, names.amounts())
-                        .payment(number, snapshot.health().now());
+                money.coin(
+                        new CoinId(number), before, after.map(Longs::tryParse).orElse(0L));
+            case "payment" -> money.payment(number, snapshot.health().now());
             default -> new CasePage(client, snapshot, names).read(number);
         };
     }

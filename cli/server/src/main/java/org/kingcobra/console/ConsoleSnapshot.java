@@ -136,8 +136,8 @@ public record ConsoleSnapshot(
 
     /** The snapshot of a group that has not answered yet. */
     public static ConsoleSnapshot unread(Digest group) {
-        return ofHealth(
-                group, Optional.empty(), Optional.empty(), ServiceHealth.of(WaitingWork.NONE, List.of()), List.of());
+        ServiceHealth none = ServiceHealth.of(WaitingWork.NONE, List.of());
+        return ofHealth(group, Optional.empty(), Optional.empty(), none, List.of());
     }
 
     /** A snapshot with only those parts that an {@link Assessment} needs. */

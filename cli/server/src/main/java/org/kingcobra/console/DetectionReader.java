@@ -166,13 +166,7 @@ public final class DetectionReader {
         Owner unnamed = record.name().isEmpty() ? Owner.OTHER : Owner.BONDED;
         Owner owner =
                 names.containsKey(key) || record.availability().attendance().isPresent() ? Owner.NAMED : unnamed;
-        found.add(new Finding(
-                kind,
-                key.toHex(),
-                names.getOrDefault(key, key.abbreviated()),
-                owner,
-                Optional.of(evidence),
-                offense,
-                Optional.of(key)));
+        String name = names.getOrDefault(key, key.abbreviated());
+        found.add(new Finding(kind, key.toHex(), name, owner, Optional.of(evidence), offense, Optional.of(key)));
     }
 }

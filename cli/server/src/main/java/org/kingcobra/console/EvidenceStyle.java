@@ -7,7 +7,7 @@ import org.kingcobra.bft.service.EvidenceClass;
 enum EvidenceStyle {
     PROOF("Proof", "Code has verified the evidence."),
     STATISTICS("Statistics", "A statistical test raised an alarm, which can be false."),
-    TESTIMONY("Testimony", "A report or a lost dispute, which proves nothing.");
+    TESTIMONY("Testimony", "An observer has reported it, without proof.");
 
     final String title;
     final String meaning;

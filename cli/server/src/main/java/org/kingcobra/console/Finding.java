@@ -144,7 +144,7 @@ public record Finding(
         }
     }
 
-    /** The worst comes first. The alerts have the same severities, and something unknown is worse than a mere notice. */
+    /** The worst comes first. Something unknown is worse than a mere notice. */
     public enum Severity {
         CRITICAL,
         WARNING,
@@ -205,8 +205,8 @@ public record Finding(
 
     /** Says why a read of the group has failed. */
     public static Finding ofFailure(Throwable failure) {
-        if (failure instanceof CompletionException && failure.getCause() instanceof Throwable cause) {
-            return ofFailure(cause);
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return ofFailure(failure.getCause());
         }
         String reason = "Convictions and warnings could not be read: " + failure.getMessage();
         if (failure instanceof ClientNotPermittedException

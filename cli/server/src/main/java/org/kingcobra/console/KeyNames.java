@@ -13,8 +13,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCase;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
@@ -42,26 +45,23 @@ final class KeyNames {
         bondAsset = snapshot.court().map(court -> court.asset().name()).orElse(Asset.FIRST);
         snapshot.parties().ifPresent(parties -> trusted.putAll(parties.byClient()));
         snapshot.court().ifPresent(court -> trusted.put(Money.account(Court.TAG), "the court"));
-        snapshot.replicas().ifPresent(record -> {
-            record.replicas()
-                    .forEach(each -> trusted.put(
-                            each.key(),
-                            "replica " + each.id() + (each.party().isEmpty() ? "" : " of " + each.party())));
-        });
+        for (FaultRecord.Entry each :
+                snapshot.replicas().map(FaultRecord::replicas).orElse(List.of())) {
+            trusted.put(each.key(), new ReplicaKey(each.key(), each.id(), each.party(), /* isRetired= */ false).name());
+        }
         trusted.keySet().forEach(key -> keys.add(key.toHex()));
-        snapshot.health().names().forEach(trusted::putIfAbsent);
-        // An operator's name, such as that of a key file, must hide neither the party nor the retirement of a convicted
-        // key.
+        ServiceHealth health = snapshot.health();
+        health.names().forEach(trusted::putIfAbsent);
+        // The name of a key file must hide neither the party nor the retirement of a convicted key.
         snapshot.replicas()
-                .ifPresent(record -> record.convictions()
-                        .forEach(each ->
-                                trusted.put(each.key(), record.accused(each).name())));
-        snapshot.health().detections().channels().stream()
-                .filter(channel ->
-                        Finding.Owner.of(channel.summary(), snapshot.health().names()) == Finding.Owner.NAMED)
+                .ifPresent(record -> record.convictions().stream()
+                        .map(record::accused)
+                        .forEach(accused -> trusted.put(accused.key(), accused.name())));
+        health.detections().channels().stream()
+                .filter(channel -> Finding.Owner.of(channel.summary(), health.names()) == Finding.Owner.NAMED)
                 .flatMap(channel -> channel.config().rules().sensors().stream())
                 .forEach(sensor -> chosen.putIfAbsent(sensor.id(), sensor.name()));
-        snapshot.health().detections().keys().values().forEach(record -> {
+        health.detections().keys().values().forEach(record -> {
             keys.add(record.key().toHex());
             if (!record.name().isEmpty()) {
                 // The court names an arbiter by the digits that follow each name here anyway.
@@ -70,10 +70,15 @@ final class KeyNames {
                 chosen.put(record.key(), isDefault ? "arbiter" : record.name());
             }
         });
-        snapshot.money()
-                .ifPresent(money -> money.payments()
-                        .forEach(payment -> keys.addAll(
-                                List.of(payment.from().toHex(), payment.to().toHex()))));
+        snapshot.money().stream()
+                .flatMap(money -> money.payments().stream())
+                .forEach(paid ->
+                        keys.addAll(List.of(paid.from().toHex(), paid.to().toHex())));
+        snapshot.court().stream()
+                .flatMap(court -> court.openCases().stream())
+                .map(CourtCase::matter)
+                .forEach(open -> keys.addAll(
+                        List.of(open.claimant().toHex(), open.accused().toHex())));
         chosen.keySet().forEach(key -> keys.add(key.toHex()));
         recorded = Set.copyOf(keys);
         trusted.keySet().forEach(key -> keys.add(key.toHex()));

@@ -54,35 +54,30 @@ record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                 .flatMap(Optional::stream)
                 .toList();
         boolean isHidden = accounts.isEmpty() && snapshot.money().isPresent();
-        if (permit.isEmpty() && listed.isEmpty() && sections.isEmpty() && !names.isRecorded(key)) {
+        // A section on open cases may only say that some were not searched.
+        boolean isBlank = sections.stream().allMatch(section -> section.id().equals("cases"));
+        if (permit.isEmpty() && listed.isEmpty() && isBlank && !names.isRecorded(key)) {
             String title = "The group does not know this key" + (isHidden ? ", or hides it from this console" : "");
             return Optional.of(Detail.message(
                     title, "There is no permit, account or record for " + key.toHex() + ". Check its digits."));
         }
-        Html figures = Html.of(
-                "{}{}{}",
-                balance.map(own -> Html.figure(
-                                own.isFrozen() ? "balance, frozen" : "balance", amounts.text(own.value(), asset)))
-                        .orElse(isHidden ? Html.figure("balance", "private") : Html.EMPTY),
-                balance.filter(own -> own.escrowed() > 0)
-                        .map(own -> Html.figure("in escrow", amounts.text(own.escrowed(), asset))),
-                member.filter(record -> record.bond() > 0)
-                        .map(record -> Html.of(
-                                "{}{}",
-                                Html.figure("bond", names.bond(record.bond())),
-                                Html.figure("bond in warranties", names.bond(record.staked())))));
+        String role = permit.map(own -> Html.words(own.role()) + (own.party().isEmpty() ? "" : " of " + own.party()))
+                .orElse("Key");
+        Optional<Html> laterKey = permit.filter(own -> own.replacements() > 0)
+                .map(own -> Html.of("now signs with {}", Html.code(own.key())));
         Html head = Html.of(
-                "{}{}<div class='figures'>{}</div>",
-                Html.heading(
-                        permit.map(own -> Html.words(own.role()) + (own.party().isEmpty() ? "" : " of " + own.party()))
-                                .orElse("Key"),
-                        names.unlinked(key),
-                        Html.code(key),
-                        permit.filter(own -> own.replacements() > 0)
-                                .map(own -> Html.of("now signs with {}", Html.code(own.key())))),
+                "{}{}<div class='figures'>{}{}</div>",
+                Html.heading(role, names.unlinked(key), Html.code(key), laterKey),
                 notices(permit, listed).map(text -> Html.of("<p class='warning'><b>{}</b></p>", text)),
-                figures);
+                balance.map(account::figures).orElse(isHidden ? Html.figure("balance", "private") : Html.EMPTY),
+                member.filter(record -> record.bond() > 0).map(this::bond));
         return Optional.of(new Detail(names.text(key), head, sections));
+    }
+
+    private Stream<Html> bond(MemberRecord member) {
+        return Stream.of(
+                Html.figure("bond", names.bond(member.bond())),
+                Html.figure("bond in warranties", names.bond(member.staked())));
     }
 
     /** Any party can send its own assets to anybody, so those of the group and of the holder's party come first. */

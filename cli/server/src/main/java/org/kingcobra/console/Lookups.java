@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
@@ -45,6 +46,18 @@ public final class Lookups {
             all.addAll(page);
         } while (page.size() == pageSize && all.size() < enough);
         return List.copyOf(all);
+    }
+
+    /** It is empty unless the reader governs the group, or is a viewer. */
+    public static <T> List<T> ifGoverning(Supplier<List<T>> list) {
+        try {
+            return list.get();
+        } catch (RefusedException e) {
+            if (!e.is(CoreStatus.NOT_THE_AUTHORITY)) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     static <R> Optional<R> findIn(QuerySource source, Query<R> query) {

@@ -141,17 +141,17 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
                 member.track().namedFor().stream()
                         .map(offense ->
                                 Html.of("<div>{} flagged for {}</div>", EvidenceStyle.STATISTICS.badge(), offense)),
-                scores.stream()
-                        .map(score -> Html.of(
-                                "<div class='score'>{} <span><bdi>{}</bdi>{}{}: {}\u00a0% of an alarm</span></div>",
-                                Html.bar(
-                                        "statistics",
-                                        score.points(),
-                                        score.test().alarmScore()),
-                                score.offense(),
-                                score.victim().map(victim -> Html.of(" of {}", names.of(victim))),
-                                score.type().map(type -> " in " + type),
-                                percent(score))));
+                scores.stream().map(this::score));
+    }
+
+    private Html score(MemberRecord.Score score) {
+        return Html.of(
+                "<div class='score'>{} <span><bdi>{}</bdi>{}{}: {}\u00a0% of an alarm</span></div>",
+                Html.bar("statistics", score.points(), score.test().alarmScore()),
+                score.offense(),
+                score.victim().map(victim -> Html.of(" of {}", names.of(victim))),
+                score.type().map(type -> " in " + type),
+                percent(score));
     }
 
     private static int percent(MemberRecord.Score score) {
@@ -160,23 +160,13 @@ record MemberSection(CourtState court, KeyNames names, Instant now) {
 
     private Html availability(MemberRecord member) {
         int qos = member.availability().qosMillionths();
+        Optional<MemberRecord.Attendance> silent =
+                member.availability().attendance().filter(each -> each.isSilent(now));
         return Html.of(
                 "<div class='score'>{} <span>QoS {}</span></div>{}",
                 Html.bar("", qos, Qos.MAX_MILLIONTHS),
                 Html.share((double) qos / Qos.MAX_MILLIONTHS),
-                member.availability()
-                        .attendance()
-                        .filter(attendance -> attendance.isSilent(now))
-                        .map(attendance -> Html.of(
-                                "<small>silent; {}{}</small>",
-                                attendance
-                                        .lastSeen()
-                                        .map(seen -> Html.of("last seen {}", seen))
-                                        .orElse(Html.of("never seen")),
-                                Html.when(
-                                        attendance.missedPanels() > 0,
-                                        "; missed {}",
-                                        Html.count(attendance.missedPanels(), "panel")))));
+                silent.map(each -> Html.of("<small>silent; {}</small>", ServiceHealth.absence(each, now))));
     }
 
     private Html bond(MemberRecord member) {

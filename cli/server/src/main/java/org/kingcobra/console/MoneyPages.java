@@ -38,34 +38,27 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
 
     private Detail detail(Payment payment, Instant now) {
         long number = payment.number();
+        Html asset = Html.fact("Asset", names.link(AssetPages.path(payment.asset()), payment.asset()));
+        Stream<Html> facts = Stream.of(
+                Html.fact("From", Html.code(payment.from())),
+                Html.fact("To", Html.code(payment.to())),
+                amounts.hasSeveral() ? asset : Html.EMPTY,
+                Html.fact("Reference", reference(payment)),
+                VerdictSection.download(ConsolePage.PAYMENT_PATH + number, "payment-" + number));
+        Html heading =
+                Html.heading("Payment " + number, describe(payment), payment.time(), Html.age(payment.time(), now));
         return new Detail(
-                "Payment " + number,
-                Html.of(
-                        "{}<dl class='card'>{}</dl>",
-                        Html.heading(
-                                "Payment " + number, describe(payment), payment.time(), Html.age(payment.time(), now)),
-                        Stream.of(
-                                Html.fact("From", Html.code(payment.from())),
-                                Html.fact("To", Html.code(payment.to())),
-                                amounts.hasSeveral()
-                                        ? Html.fact(
-                                                "Asset", names.link(AssetPages.path(payment.asset()), payment.asset()))
-                                        : Html.EMPTY,
-                                Html.fact("Reference", reference(payment)),
-                                VerdictSection.download(ConsolePage.PAYMENT_PATH + number, "payment-" + number))),
-                List.of(coinsOf(payment)));
+                "Payment " + number, Html.of("{}<dl class='card'>{}</dl>", heading, facts), List.of(coinsOf(payment)));
     }
 
     private static Html reference(Payment payment) {
+        String hidden =
+                "<span class='dim'>Only payer and payee can read it. Start the console with <code>--as</code> and one of their keys.</span>";
+        String quoted = "{}<small>These are the payer's words. Nobody has checked them.</small>";
         return payment.reference()
-                .map(text -> text.isEmpty()
-                        ? Html.of("<span class='dim'>none</span>")
-                        : Html.of(
-                                "{}<small>These are the payer's words. Nobody has checked them.</small>",
-                                Html.quoted(text)))
-                .orElse(
-                        Html.of(
-                                "<span class='dim'>Only payer and payee can read it. Start the console with <code>--as</code> and one of their keys.</span>"));
+                .map(text ->
+                        text.isEmpty() ? Html.of("<span class='dim'>none</span>") : Html.of(quoted, Html.quoted(text)))
+                .orElse(Html.of(hidden));
     }
 
     private Html describe(Payment payment) {
@@ -84,11 +77,8 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
                 .filter(hop -> hop.payment().number() == payment.number())
                 .flatMap(hop -> hop.paid().stream())
                 .toList();
-        return new Section(
-                "coins",
-                "Coins",
-                "The payee got " + Html.count(paid.size(), "coin") + ".",
-                chips(paid, payment.asset(), payment.number()));
+        String lead = "The payee got " + Html.count(paid.size(), "coin") + ".";
+        return new Section("coins", "Coins", lead, chips(paid, payment.asset(), payment.number()));
     }
 
     /** Links to the coins' trails, from a payment that gave them, or with 0 from the newest. */
@@ -164,18 +154,14 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
     }
 
     private Html head(CoinId coin, CoinState state) {
-        return Html.heading(
-                "Coin " + coin.serial(),
-                state.holder()
-                        .map(holder -> Html.of(
-                                "Worth {}, held by {}",
-                                amounts.text(state.denomination(), state.asset().orElseThrow()),
-                                names.of(holder)))
-                        .orElse(Html.of("Split, merged or retired")),
-                Html.of("<span class='badge'>{}</span>", Html.words(state.condition())),
-                state.holder().isPresent()
-                        ? Html.count(state.hop(), "hop") + " since its issue"
-                        : "each payment that gave it links to its trail");
+        Html badge = Html.of("<span class='badge'>{}</span>", Html.words(state.condition()));
+        if (state.holder().isEmpty()) {
+            return Html.heading("Coin " + coin.serial(), "Split, merged or retired", badge);
+        }
+        String worth = amounts.text(state.denomination(), state.asset().orElseThrow());
+        Html title =
+                Html.of("Worth {}, held by {}", worth, names.of(state.holder().get()));
+        return Html.heading("Coin " + coin.serial(), title, badge, Html.count(state.hop(), "hop") + " since its issue");
     }
 
     private Section trail(Trail trail, long fromPayment) {

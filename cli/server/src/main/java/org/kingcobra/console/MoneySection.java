@@ -82,29 +82,24 @@ record MoneySection(KeyNames names, Amounts amounts) {
     }
 
     private List<Object> cells(Payment payment, Optional<ClientId> account, Map<Long, Long> balances) {
-        Optional<Long> balance = Optional.ofNullable(balances.get(payment.number()));
+        Optional<String> balance =
+                Optional.ofNullable(balances.get(payment.number())).map(after -> amounts.text(after, payment.asset()));
+        String note = switch (payment.kind()) {
+            case MINTED -> "new coins";
+            case CHANGED -> "change";
+            case RETIRED -> "retired";
+            case SENT, PAID -> "";
+        };
+        long effect = account.map(payment::effectOn).orElse(0L);
+        String amount = (effect > 0 ? "+" : effect < 0 ? "−" : "") + amounts.text(payment.amount(), payment.asset());
         return List.of(
                 Html.of(
                         "{} <span class='dim'>{}</span>{}",
                         names.of(payment),
                         payment.time(),
                         reference(payment.reference())),
-                Html.of(
-                        switch (payment.kind()) {
-                            case MINTED -> "{} <small>new coins</small>";
-                            case CHANGED -> "{} <small>change</small>";
-                            case RETIRED -> "{} <small>retired</small>";
-                            case SENT, PAID -> "{}";
-                        },
-                        names.of(payment.from())),
+                Html.of("{}<small>{}</small>", names.of(payment.from()), note),
                 names.of(payment.to()),
-                Html.of(
-                        "{}{}{}",
-                        account.map(payment::effectOn)
-                                .filter(effect -> effect != 0)
-                                .map(effect -> effect > 0 ? "+" : "−"),
-                        amounts.text(payment.amount(), payment.asset()),
-                        balance.map(
-                                after -> Html.of("<small>balance {}</small>", amounts.text(after, payment.asset())))));
+                Html.of("{}{}", amount, balance.map(after -> Html.of("<small>balance {}</small>", after))));
     }
 }

@@ -4,8 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.membership.Authority;
@@ -26,25 +24,13 @@ public record PartyState(
     public static PartyState read(Client client, Function<Proposal, String> describer) {
         GroupAuthority group = new GroupAuthority(client);
         Authority authority = group.configuration().authority().orElseThrow();
-        List<PartyUsage> usage = usageFor(client);
+        List<PartyUsage> usage = Lookups.ifGoverning(group::usage);
         List<Proposal> proposals = usage.isEmpty() ? List.of() : group.proposals();
         return new PartyState(
                 authority,
                 ConsoleSnapshot.byClient(client::call, authority.parties()),
                 usage,
                 proposals.stream().map(each -> describe(each, describer)).toList());
-    }
-
-    /** The usage of each party. It is empty unless the client is a party or its viewer. */
-    public static List<PartyUsage> usageFor(Client client) {
-        try {
-            return new GroupAuthority(client).usage();
-        } catch (RefusedException e) {
-            if (!e.is(CoreStatus.NOT_THE_AUTHORITY)) {
-                throw e;
-            }
-            return List.of();
-        }
     }
 
     private static OpenProposal describe(Proposal proposal, Function<Proposal, String> describer) {

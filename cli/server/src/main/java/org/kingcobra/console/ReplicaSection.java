@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.FaultRecord.Entry;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.GroupStatus.MemberStatus;
 import org.kingcobra.bft.status.GroupStatus.SelfReport;
@@ -89,36 +89,30 @@ record ReplicaSection(Optional<FaultRecord> record, Optional<GroupStatus> status
     }
 
     private Html card(int id, ClientId key) {
-        Optional<FaultRecord.Entry> entry =
-                entries().filter(each -> each.key().equals(key)).findFirst();
+        Optional<Entry> entry = entries().filter(each -> each.key().equals(key)).findFirst();
         Optional<MemberStatus> replicaId =
                 replicaStatuses().filter(each -> each.key().equals(key)).findFirst();
-        boolean isConvicted = entry.filter(FaultRecord.Entry::isConvicted).isPresent();
+        boolean isConvicted = entry.filter(Entry::isConvicted).isPresent();
         boolean isLeader = status.filter(reports -> reports.leader().equals(OptionalInt.of(id)))
                 .isPresent();
+        Stream<Html> badges = Stream.of(
+                Html.when(isLeader, "<span class='badge leader'>leader</span> "),
+                Html.when(isConvicted, "<span class='badge kind proof'>convicted</span> "),
+                Html.when(entry.filter(Entry::isSkipped).isPresent(), "<span class='badge'>never leads</span>"));
+        Optional<String> heard = entry.map(Entry::availability)
+                .filter(each -> each.intervals() > 0)
+                .map(Assessment::intervals);
         return Html.of(
-                "<div class='card replica{}' id='replica-{}'><h3>replica {}{} <code title='{}'>{}</code></h3><p>{}{}{}{}</p>{}{}</div>",
+                "<div class='card replica{}' id='replica-{}'><h3>replica {}{} <code title='{}'>{}</code></h3><p>{}{}</p>{}{}</div>",
                 isConvicted ? " proof" : "",
                 id,
                 id,
-                entry.map(FaultRecord.Entry::party)
-                        .filter(party -> !party.isEmpty())
-                        .map(party -> " of " + party),
+                entry.map(Entry::party).filter(party -> !party.isEmpty()).map(party -> " of " + party),
                 key.toHex(),
                 key.abbreviated(),
                 entry.map(each -> Html.of("<span class='badge'>{}</span> ", Html.words(each.role()))),
-                Html.when(isLeader, "<span class='badge leader'>leader</span> "),
-                Html.when(isConvicted, "<span class='badge kind proof'>convicted</span> "),
-                Html.when(
-                        entry.filter(FaultRecord.Entry::isSkipped).isPresent(),
-                        "<span class='badge'>never leads</span>"),
-                entry.map(FaultRecord.Entry::availability)
-                        .filter(heard -> heard.intervals() > 0)
-                        .map(heard -> Html.of(
-                                "<small>heard in {} of {} of {} min</small>",
-                                heard.present(),
-                                Html.count(heard.intervals(), "interval"),
-                                FaultRecord.Availability.INTERVAL_MINUTES)),
+                badges,
+                heard.map(text -> Html.of("<small>heard in {}</small>", text)),
                 replicaId.map(this::report));
     }
 
@@ -139,22 +133,7 @@ record ReplicaSection(Optional<FaultRecord> record, Optional<GroupStatus> status
                 replicaId.address());
     }
 
-    /** The consequence for a convicted replica. */
-    static String consequence(FaultRecord record, Conviction conviction) {
-        if (conviction.lift().isPresent()) {
-            return "lifted by the authority";
-        }
-        return record.replicas().stream()
-                .filter(entry -> entry.key().equals(conviction.key()))
-                .findFirst()
-                .map(entry -> entry.isSkipped() ? "skipped as leader" : "still in the group")
-                .orElseGet(() -> conviction
-                        .replacedBy()
-                        .map(id -> "replaced by standby " + id)
-                        .orElse("no longer a member"));
-    }
-
-    private Stream<FaultRecord.Entry> entries() {
+    private Stream<Entry> entries() {
         return record.stream().flatMap(each -> each.replicas().stream());
     }
 

@@ -26,6 +26,8 @@ import org.kingcobra.mac.LedgerQueries.PaymentOf;
 record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
     static final int QUERY_MAX = 128;
     private static final int HITS_MAX = 50;
+    private static final String HINT =
+            "Search for a name, a channel, an asset, a key or its first four digits, or the number of a payment, coin or case. A key that the overview does not know needs all 64 digits.";
     private static final Pattern NUMBER = Pattern.compile("(payment|coin|case|verdict|) *#?([1-9]\\d{0,17})");
 
     Detail read(String query) {
@@ -34,21 +36,18 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                         numbered(text), keys(text, true), asset(query), channels(query), keys(text, false))
                 .limit(HITS_MAX + 1L)
                 .toList();
+        String count = hits.size() > HITS_MAX
+                ? "The first " + HITS_MAX + " results. Type more to narrow them."
+                : Html.count(hits.size(), "result");
+        Html list =
+                Html.of("<div class='list' id='hits'>{}</div>", hits.stream().limit(HITS_MAX));
         return new Detail(
                 "Search",
                 Html.of(
-                        "{}{}<p class='hint'>Search for a name, a channel, an asset, a key or its first four digits, or the number of a payment, coin or case. A key that the overview does not know needs all 64 digits.</p>",
-                        Html.heading(
-                                "Search",
-                                Html.quoted(query),
-                                hits.size() > HITS_MAX
-                                        ? "The first " + HITS_MAX + " results. Type more to narrow them."
-                                        : Html.count(hits.size(), "result")),
-                        hits.isEmpty()
-                                ? Html.none("Nothing matches.")
-                                : Html.of(
-                                        "<div class='list' id='hits'>{}</div>",
-                                        hits.stream().limit(HITS_MAX))),
+                        "{}{}<p class='hint'>{}</p>",
+                        Html.heading("Search", Html.quoted(query), count),
+                        hits.isEmpty() ? Html.none("Nothing matches.") : list,
+                        HINT),
                 List.of());
     }
 
@@ -77,15 +76,10 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
             case "coin" ->
                 Lookups.find(client, new HoldersOf(List.of(new CoinId(number))).in(Asset.ANY))
                         .map(states -> states.get(0))
-                        .map(coin -> coin.holder().isEmpty()
-                                ? Html.of("split, merged or retired")
-                                : Html.of(
-                                        "worth {}, {}",
-                                        names.amounts()
-                                                .text(
-                                                        coin.denomination(),
-                                                        coin.asset().orElseThrow()),
-                                        Html.words(coin.condition())));
+                        .map(coin -> coin.asset()
+                                .map(asset -> names.amounts().text(coin.denomination(), asset))
+                                .map(worth -> Html.of("worth {}, {}", worth, Html.words(coin.condition())))
+                                .orElse(Html.of("split, merged or retired")));
             default ->
                 Lookups.find(client, new LookUpCase(number))
                         .map(open -> charge(

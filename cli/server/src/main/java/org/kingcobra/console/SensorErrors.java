@@ -63,9 +63,9 @@ record SensorErrors(Client client, KeyNames names) {
                 .filter(round -> round.value().isPresent())
                 .limit(ROUNDS)
                 .toList();
+        ClientId sensor = config.sensor(index).id();
         List<CompletableFuture<Answer<Reading>>> answers = rounds.stream()
-                .map(round -> client.submit(new GetReading(
-                        config.channel(), config.digest(), config.sensor(index).id(), round.round())))
+                .map(round -> client.submit(new GetReading(config.channel(), config.digest(), sensor, round.round())))
                 .toList();
         List<TimeChart.Point> points = new ArrayList<>();
         List<BigDecimal> errors = new ArrayList<>();
@@ -90,20 +90,16 @@ record SensorErrors(Client client, KeyNames names) {
     }
 
     /** The median of the errors in one direction. */
-    private static Optional<Html> side(List<BigDecimal> errors, int sign, ChannelRules.Unit unit) {
+    private static Html side(List<BigDecimal> errors, int sign, ChannelRules.Unit unit) {
         List<BigDecimal> sizes = errors.stream()
                 .filter(error -> error.signum() == sign)
                 .map(BigDecimal::abs)
                 .sorted()
                 .toList();
-        return sizes.stream()
-                .skip(sizes.size() / 2)
-                .findFirst()
-                .map(median -> Html.of(
-                        "<span class='sentence'><b>{}</b> <bdi>{}</bdi> too {} in {}</span>",
-                        Html.number(median),
-                        unit.name(),
-                        sign > 0 ? "high" : "low",
-                        Html.count(sizes.size(), "round")));
+        if (sizes.isEmpty()) {
+            return Html.EMPTY;
+        }
+        String words = unit.name() + (sign > 0 ? " too high in " : " too low in ") + Html.count(sizes.size(), "round");
+        return Html.of("<span class='sentence'><b>{}</b> {}</span>", Html.number(sizes.get(sizes.size() / 2)), words);
     }
 }

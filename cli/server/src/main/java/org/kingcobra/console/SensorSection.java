@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
-import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.ContractScore;
+import org.kingcobra.fusion.service.FusedValue;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.SensorRecord;
@@ -181,20 +181,20 @@ record SensorSection(ServiceHealth health, KeyNames names) {
                     "<p class='value'><b>no value</b><small>There is no result under the present rules.</small></p>");
         }
         ChannelRules rules = channel.sensors().config().rules();
-        ChannelRules.Unit unit = rules.unit();
-        ClosedRound last = channel.rounds().get(0);
+        ClosedRound last = channel.rounds().getFirst();
         String age = Html.age(last.time(), health.now());
-        Html value = last.result() instanceof FusionResult.Fused fused
-                ? Html.of(
+        String unit = rules.unit().name();
+        Html value = last.value()
+                .map(each -> Html.of(
                         "<b>{}</b> <bdi>{}</bdi><small>{}; bounds {}</small>",
-                        Html.number(unit.decimal(fused.estimate().value())),
-                        unit.name(),
+                        Html.number(each.estimate()),
+                        unit,
                         age,
-                        bounds(fused, unit))
-                : Html.of(
+                        bounds(each)))
+                .orElse(Html.of(
                         "<b>no value</b><small>{}: {}</small>",
                         age,
-                        Html.words(last.result().outcome()));
+                        Html.words(last.result().outcome())));
         List<TimeChart.Point> points = channel.rounds().stream()
                 .flatMap(round -> round.value().stream()
                         .map(each -> new TimeChart.Point(round.time(), each.lower(), each.estimate(), each.upper())))
@@ -202,9 +202,8 @@ record SensorSection(ServiceHealth health, KeyNames names) {
         return Html.of("<p class='value'>{}</p>{}", value, chart("Value and bounds", points, rules));
     }
 
-    static String bounds(FusionResult.Fused fused, ChannelRules.Unit unit) {
-        return Html.number(unit.decimal(fused.bounds().lo())) + " to "
-                + Html.number(unit.decimal(fused.bounds().hi()));
+    static String bounds(FusedValue value) {
+        return Html.number(value.lower()) + " to " + Html.number(value.upper());
     }
 
     /** The line breaks where the channel has missed three rounds. An owner may close rounds in any order. */

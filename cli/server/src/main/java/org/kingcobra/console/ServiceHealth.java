@@ -77,15 +77,8 @@ public record ServiceHealth(
         Optional<ChannelOverview> channels = readChannels(source, names);
         Optional<MemberSample> members = MemberSample.read(source, names.keySet(), types);
         Detections detections = new DetectionReader(source, names).read(channels, members, now);
-        return new ServiceHealth(
-                now,
-                names,
-                channels,
-                types,
-                members,
-                WaitingWork.read(source, names, now),
-                AssetPages.sample(source),
-                detections);
+        WaitingWork waiting = WaitingWork.read(source, names, now);
+        return new ServiceHealth(now, names, channels, types, members, waiting, AssetPages.sample(source), detections);
     }
 
     /** The health of services that nobody has read, apart from these parts. */
@@ -233,11 +226,8 @@ public record ServiceHealth(
     }
 
     private Finding undetected(ChannelSummary channel) {
-        return Finding.about(
-                Kind.DETECTION_OFF,
-                channel.channel(),
-                Owner.of(channel, names),
-                "too few sensors report, so a false reading raises no alarm");
+        String reason = "too few sensors report, so a false reading raises no alarm";
+        return Finding.about(Kind.DETECTION_OFF, channel.channel(), Owner.of(channel, names), reason);
     }
 
     Finding stale(ChannelSummary channel) {
@@ -250,32 +240,31 @@ public record ServiceHealth(
     }
 
     private Finding unsold(TypeSupply type) {
+        int offers = type.providers().size();
+        String reason = offers == 0 ? "no offer" : Html.count(offers, "offer") + ", but no seller in good standing";
+        String number = Integer.toString(type.type().number());
+        Owner owner = Owner.of(type.definer(), names);
         return new Finding(
-                Kind.TYPE_WITHOUT_SELLERS,
-                Integer.toString(type.type().number()),
-                type.name(),
-                Owner.of(type.definer(), names),
-                Optional.empty(),
-                type.providers().isEmpty()
-                        ? "no offer"
-                        : Html.count(type.providers().size(), "offer") + ", but no seller in good standing",
-                Optional.empty());
+                Kind.TYPE_WITHOUT_SELLERS, number, type.name(), owner, Optional.empty(), reason, Optional.empty());
     }
 
     /** Only the authority enrolls arbiters. */
     private Finding silent(ClientId arbiter, MemberRecord.Attendance attendance) {
-        int missed = attendance.missedPanels();
+        String name = names.getOrDefault(arbiter, arbiter.abbreviated());
+        String reason = absence(attendance, now);
         return new Finding(
                 Kind.SILENT_ARBITER,
                 arbiter.toHex(),
-                names.getOrDefault(arbiter, arbiter.abbreviated()),
+                name,
                 Owner.NAMED,
                 Optional.empty(),
-                attendance
-                                .lastSeen()
-                                .map(at -> "last seen " + Html.age(at, now))
-                                .orElse("never seen")
-                        + (missed > 0 ? "; missed " + Html.count(missed, "panel") : ""),
+                reason,
                 Optional.of(arbiter));
+    }
+
+    static String absence(MemberRecord.Attendance attendance, Instant now) {
+        int missed = attendance.missedPanels();
+        return attendance.lastSeen().map(at -> "last seen " + Html.age(at, now)).orElse("never seen")
+                + (missed > 0 ? "; missed " + Html.count(missed, "panel") : "");
     }
 }

@@ -1,12 +1,14 @@
 package org.kingcobra.console;
 
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Streams;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -17,8 +19,8 @@ import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.console.Finding.Kind;
 
-/** How full the services and the disks are, by the replicas' reports: the lines of {@code status}, and the findings. */
-public record StorageUse(List<String> lines, List<Finding> findings) {
+/** How full the services and the disks are, by the replicas' reports: each store's median, the lines of {@code status}, and the findings. */
+public record StorageUse(Map<String, Usage> stores, List<String> lines, List<Finding> findings) {
     /** One client alone is refused at half of a capacity. */
     private static final int SERVICE_PERCENT = 40;
 
@@ -74,10 +76,11 @@ public record StorageUse(List<String> lines, List<Finding> findings) {
         }));
         List<Usage> wholes = reports.get(ReplicaMetrics.ALL_SERVICES);
         long forecastBytes = isForecast && !wholes.isEmpty() ? median(wholes).capacityBytes() : Long.MAX_VALUE;
+        Map<String, Usage> medians = Maps.transformValues(
+                Maps.filterValues(reports.asMap(), all -> 2L * all.size() > voters), StorageUse::median);
         List<String> services = new ArrayList<>();
-        reports.asMap().forEach((name, all) -> {
-            Usage median = median(all);
-            if (2L * all.size() > voters && (median.bytes() > 0 || name.equals(ReplicaMetrics.ALL_SERVICES))) {
+        medians.forEach((name, median) -> {
+            if (median.bytes() > 0 || name.equals(ReplicaMetrics.ALL_SERVICES)) {
                 services.add(name + " " + describe(median));
                 if (median.percent() >= SERVICE_PERCENT && median.capacityBytes() < forecastBytes) {
                     String reason =
@@ -89,7 +92,7 @@ public record StorageUse(List<String> lines, List<Finding> findings) {
         });
         Stream<String> lines = Streams.concat(
                 line("stored: ", services), line("disks: ", disks), line("history disks: ", historyDisks));
-        return new StorageUse(lines.toList(), found);
+        return new StorageUse(medians, lines.toList(), found);
     }
 
     private static Usage median(Collection<Usage> all) {

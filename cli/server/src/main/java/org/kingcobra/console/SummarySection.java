@@ -1,10 +1,7 @@
 package org.kingcobra.console;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Multimaps;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.status.Conviction;
@@ -28,7 +25,7 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
 
     Html html(Html tolerance) {
         Optional<CourtState> court = snapshot.court();
-        List<Html> losers = court.map(this::losers).orElse(List.of());
+        boolean accuses = topics.stream().anyMatch(topic -> topic.evidence().isPresent());
         Stream<Optional<Html>> facts = Stream.of(
                 Optional.of(tolerance),
                 snapshot.parties().map(state -> new PartySections(state).facts()),
@@ -44,16 +41,13 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
                 facts,
                 topics.stream().filter(topic -> topic.evidence().isEmpty()).map(topic -> block("warning", topic)),
                 Html.when(
-                        !losers.isEmpty()
-                                || topics.stream()
-                                        .anyMatch(topic -> topic.evidence().isPresent()),
+                        accuses,
                         "<div class='kinds'>{}</div>",
-                        Stream.of(EvidenceStyle.values())
-                                .map(style -> card(style, style == EvidenceStyle.TESTIMONY ? losers : List.of()))));
+                        Stream.of(EvidenceStyle.values()).map(this::card)));
     }
 
-    /** The total counts a key once, even if it is both an alarmed sensor and suspended for that. A lost case accuses nobody. */
-    private Html card(EvidenceStyle style, List<Html> losers) {
+    /** The total counts a key once, even if it is both an alarmed sensor and suspended for that.  */
+    private Html card(EvidenceStyle style) {
         List<Topic> own = topics.stream()
                 .filter(topic -> topic.evidence().map(EvidenceStyle::of).equals(Optional.of(style)))
                 .toList();
@@ -63,19 +57,15 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
                 .distinct()
                 .count();
         return Html.of(
-                "<div class='card {}{}' id='{}'><h2><span class='kind'>{}</span><span class='total'><b>{}</b> {}</span></h2><p class='meaning'>{}</p>{}{}</div>\n",
+                "<div class='card {}{}' id='{}'><h2><span class='kind'>{}</span><span class='total'><b>{}</b> {}</span></h2><p class='meaning'>{}</p>{}</div>\n",
                 style.cssClass(),
-                own.isEmpty() && losers.isEmpty() ? " empty" : "",
+                own.isEmpty() ? " empty" : "",
                 style.cssClass(),
                 style.title,
                 Html.number(accused),
                 style == EvidenceStyle.PROOF ? "convicted" : "suspected",
                 style.meaning,
-                own.stream().map(topic -> block("offense", topic)),
-                Html.when(
-                        !losers.isEmpty(),
-                        "<div class='offense'><h3>Lost a recent case</h3>{}</div>",
-                        Html.list("losers-more", losers, SHOWN)));
+                own.stream().map(topic -> block("offense", topic)));
     }
 
     private Html block(String style, Topic topic) {
@@ -125,37 +115,14 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
                         && verdict.accused().toHex().equals(finding.subject())
                         && finding.evidence().equals(Optional.of(verdict.evidenceClass())))
                 .findFirst()
-                .map(verdict -> {
-                    Optional<Html> victim = verdict.victim()
-                            .filter(_ -> verdict.ground() instanceof Verdict.Alarm)
-                            .map(key -> Html.of(", against {}", names.unlinked(key)));
-                    return charge(verdict, Html.of("<bdi>{}</bdi>{}", VerdictSection.gist(verdict), victim));
-                });
-    }
-
-    private Html charge(Verdict verdict, Html reason) {
-        return Html.of(
-                "<a href='#verdict-{}'>{}<span class='why'><b><bdi>{}</bdi></b>: {}</span></a>",
-                verdict.number(),
-                names.unlinked(verdict.accused()),
-                verdict.offense(),
-                reason);
-    }
-
-    /** The keys that have lost some of the newest cases, most losses first. */
-    private List<Html> losers(CourtState court) {
-        return Multimaps.index(court.decisions(), verdict -> Map.entry(verdict.accused(), verdict.offense()))
-                .asMap()
-                .values()
-                .stream()
-                .map(cases -> Map.entry(
-                        cases.size(),
-                        cases.stream().filter(Verdict::isForClaimant).toList()))
-                .filter(lost -> !lost.getValue().isEmpty())
-                .sorted(Comparator.comparingInt(lost -> -lost.getValue().size()))
-                .map(lost -> charge(
-                        lost.getValue().getFirst(),
-                        Html.of("lost {} of {}", lost.getValue().size(), Html.count(lost.getKey(), "recent case"))))
-                .toList();
+                .map(verdict -> Html.of(
+                        "<a href='#verdict-{}'>{}<span class='why'><b><bdi>{}</bdi></b>: <bdi>{}</bdi>{}</span></a>",
+                        verdict.number(),
+                        names.unlinked(verdict.accused()),
+                        verdict.offense(),
+                        VerdictSection.gist(verdict),
+                        verdict.victim()
+                                .filter(_ -> verdict.ground() instanceof Verdict.Alarm)
+                                .map(key -> Html.of(", against {}", names.unlinked(key)))));
     }
 }

@@ -74,27 +74,20 @@ final class VerdictSection {
                 .filter(court -> court.convictions().size() >= ConsoleReader.CONVICTIONS_MAX
                         || court.decisions().size() >= ConsoleReader.DECISIONS_MAX)
                 .isPresent();
-        return Optional.of(new Section(
-                "verdicts",
-                "Verdicts",
-                "Open a verdict for its evidence"
-                        + (names.isLive() ? ", its error and its receipt." : " and its error.")
-                        + (isCut
-                                ? " The page shows at most the newest " + ConsoleReader.CONVICTIONS_MAX
-                                        + " convictions and " + ConsoleReader.DECISIONS_MAX + " cases."
-                                : ""),
-                body));
+        String cut = " The page shows at most the newest " + ConsoleReader.CONVICTIONS_MAX + " convictions and "
+                + ConsoleReader.DECISIONS_MAX + " cases.";
+        String lead = "Open a verdict for its evidence"
+                + (names.isLive() ? ", its error and its receipt." : " and its error.");
+        return Optional.of(new Section("verdicts", "Verdicts", lead + (isCut ? cut : ""), body));
     }
 
     /** The verdicts of the snapshot in which a key is the accused, the claimant or the victim. */
     Optional<Section> sectionOf(ClientId key) {
-        return Optional.of(Html.of("{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key::equals))))
-                .filter(body -> !body.toString().isEmpty())
-                .map(body -> new Section(
-                        "verdicts",
-                        "Verdicts",
-                        "The recent verdicts in which it was the accused, the claimant or the victim.",
-                        body));
+        Html body = Html.of("{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key::equals)));
+        String lead = "The recent verdicts in which it was the accused, the claimant or the victim.";
+        return body.toString().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Section("verdicts", "Verdicts", lead, body));
     }
 
     private List<Conviction> convictions() {
@@ -126,7 +119,12 @@ final class VerdictSection {
     }
 
     private Html conviction(Conviction conviction) {
-        String consequence = ReplicaSection.consequence(snapshot.replicas().orElseThrow(), conviction);
+        String consequence = conviction.lift().isPresent()
+                ? "lifted by the authority"
+                : Assessment.consequence(snapshot.replicas().orElseThrow(), conviction);
+        Html evidence = Html.of(
+                "Its own signature. Each replica verified the accusation in batch {}. <code>kingcobra convictions --json</code> prints the signed bytes.",
+                Html.number(conviction.sequence()));
         return Html.of(
                 "<details class='verdict' id='conviction-{}'><summary>{}<span>{}{}</span>{}</summary><dl>{}</dl></details>\n",
                 conviction.number(),
@@ -136,11 +134,7 @@ final class VerdictSection {
                 conviction.time(),
                 Stream.of(
                         fact("Key", key(conviction.key())),
-                        fact(
-                                "Evidence",
-                                Html.of(
-                                        "Its own signature. Each replica verified the accusation in batch {}. <code>kingcobra convictions --json</code> prints the signed bytes.",
-                                        Html.number(conviction.sequence()))),
+                        fact("Evidence", evidence),
                         fact("Accuser", names.of(conviction.accuser())),
                         fact("Error", "None, if at most f replicas are faulty and the services are deterministic."),
                         fact("Consequence", Html.of("<span class='sentence'>{}.</span>", consequence)),
@@ -166,14 +160,10 @@ final class VerdictSection {
     }
 
     Html facts(Verdict verdict) {
+        Html number = names.link(CasePage.path(verdict.number()), "#" + verdict.number());
         return Html.of(
                 "{}{}{}{}{}",
-                fact(
-                        "Verdict",
-                        Html.of(
-                                "{} on {}",
-                                names.link(CasePage.path(verdict.number()), "#" + verdict.number()),
-                                key(verdict.accused()))),
+                fact("Verdict", Html.of("{} on {}", number, key(verdict.accused()))),
                 verdict.victim()
                         .map(victim -> fact(verdict.outcome().isPresent() ? "Claimant" : "Victim", names.of(victim))),
                 ground(verdict),
@@ -212,29 +202,21 @@ final class VerdictSection {
     }
 
     private Stream<Html> ground(Verdict verdict) {
+        Html gist = Html.of("<bdi>{}</bdi>", gist(verdict));
         if (verdict.ground() instanceof Verdict.Proof proof) {
+            Optional<String> paid =
+                    verdict.victim().map(_ -> ", " + names.bond(proof.compensation()) + " paid to the victim");
             return Stream.of(
-                    fact(
-                            "Evidence",
-                            Html.of("<bdi>{}</bdi>{}", Statuses.render(proof.subject()), bytes(proof.evidence()))),
+                    fact("Evidence", Html.of("{}{}", gist, bytes(proof.evidence()))),
                     fact("Error", "None, if the code that verified it is right."),
-                    fact(
-                            "Bond",
-                            names.bond(proof.forfeited()) + " forfeited"
-                                    + (verdict.victim().isEmpty()
-                                            ? "."
-                                            : ", " + names.bond(proof.compensation()) + " paid to the victim.")));
+                    fact("Bond", Html.of("{} forfeited{}.", names.bond(proof.forfeited()), paid)));
         } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
+            String observations = Html.number(BigDecimal.TWO.pow(alarm.thresholdBits())) + " observations";
+            String premise = Statuses.render(alarm.premise());
             return Stream.of(
-                    fact("Evidence", Html.of("<bdi>{}</bdi>", Statuses.render(alarm.observed()))),
-                    fact(
-                            "Error",
-                            Html.of(
-                                    "An honest key raises this alarm at most once in {} observations, on average.",
-                                    Html.number(BigDecimal.valueOf(2).pow(alarm.thresholdBits())))),
-                    fact(
-                            "Premise",
-                            Html.of("That bound holds only if <bdi>{}</bdi>.", Statuses.render(alarm.premise()))));
+                    fact("Evidence", gist),
+                    fact("Error", "An honest key raises this alarm at most once in " + observations + ", on average."),
+                    fact("Premise", Html.of("That bound holds only if <bdi>{}</bdi>.", premise)));
         }
         Verdict.Decision decision = (Verdict.Decision) verdict.ground();
         return Streams.concat(
@@ -280,13 +262,11 @@ final class VerdictSection {
     }
 
     private Stream<Html> money(MoneyTrail trail) {
+        String missing =
+                "Missing: the ledger had no such escrow or payment between the two sides. That counts against nobody.";
         return trail.disputed()
                 .map(disputed -> Stream.of(fact("Money", disputed(disputed)), fact("Trail", trail(trail))))
-                .orElseGet(
-                        () -> Stream.of(
-                                fact(
-                                        "Money",
-                                        "Missing: the ledger had no such escrow or payment between the two sides. That counts against nobody.")));
+                .orElseGet(() -> Stream.of(fact("Money", missing)));
     }
 
     private Html disputed(MoneyTrail.Disputed money) {
@@ -363,19 +343,17 @@ final class VerdictSection {
 
     private Html sentence(Verdict verdict) {
         Detections detections = snapshot.health().detections();
-        Optional<MemberRecord.Sentence> current = Optional.ofNullable(
-                        detections.keys().get(verdict.accused()))
-                .flatMap(record -> record.integrity().sentence());
+        MemberRecord record = detections.keys().get(verdict.accused());
+        Optional<MemberRecord.Sentence> current =
+                record == null ? Optional.empty() : record.integrity().sentence();
         if (isLifted(verdict)) {
             return Html.of("The authority has <a href='{}#lifts'>lifted</a> it.", names.isLive() ? "/" : "");
-        } else if (!verdict.suspends()
-                && current.filter(sentence -> sentence.verdict() == verdict.number())
-                        .isEmpty()) {
+        } else if (!verdict.suspends() && current.stream().noneMatch(each -> each.verdict() == verdict.number())) {
             return Html.of("None. This alarm only flags the key.");
         }
-        return current.map(sentence -> Html.of("The key is suspended until {}.", sentence.until()))
-                .orElse(Html.of(
-                        detections.mayOmitKeys() ? "See the page of the key." : "The key is not suspended now."));
+        String absent = detections.mayOmitKeys() ? "See the page of the key." : "The key is not suspended now.";
+        return current.map(each -> Html.of("The key is suspended until {}.", each.until()))
+                .orElse(Html.of(absent));
     }
 
     private Html lifts() {
@@ -408,13 +386,9 @@ final class VerdictSection {
 
     static Html download(String path, String name) {
         String file = name + ProofFile.EXTENSION;
-        return fact(
-                "Receipt",
-                Html.of(
-                        "<a class='button' href='{}' download='{}'>Download the receipt</a><small>Anybody can check it offline: <code>kingcobra verify {} --config group.yaml</code></small>",
-                        path,
-                        file,
-                        file));
+        String link =
+                "<a class='button' href='{}' download='{}'>Download the receipt</a><small>Anybody can check it offline: <code>kingcobra verify {} --config group.yaml</code></small>";
+        return fact("Receipt", Html.of(link, path, file, file));
     }
 
     /** The start of the bytes, as text if they are text. */

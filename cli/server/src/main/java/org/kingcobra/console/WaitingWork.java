@@ -60,8 +60,8 @@ public record WaitingWork(List<LateWork> late, List<WaitingCases> cases, List<Qu
     }
 
     private static Finding ofBacklog(LateWork late) {
-        return Finding.about(
-                Kind.OVERDUE_WORK, late.owner(), late.work() + " is " + Html.span(late.overdue()) + " late");
+        String reason = late.work() + " is " + Html.span(late.overdue()) + " late";
+        return Finding.about(Kind.OVERDUE_WORK, late.owner(), reason);
     }
 
     private static Finding ofCases(WaitingCases cases, Instant now) {

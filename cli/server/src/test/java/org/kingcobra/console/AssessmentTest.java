@@ -9,7 +9,6 @@ import static org.kingcobra.console.ConsolePageTest.between;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
-import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +94,7 @@ class AssessmentTest {
             ConsoleSnapshot snapshot = ConsoleSnapshot.ofHealth(
                             Digest.ZERO, Optional.of(Instant.EPOCH), Optional.empty(), health, List.of())
                     .withStatus(READY, Optional.empty());
-            Topic topic = Iterables.getOnlyElement(new Assessment(snapshot, Optional.empty()).topics());
+            Topic topic = new Assessment(snapshot, Optional.empty()).topics().getFirst();
 
             assertHas(topic.lines().findFirst().orElseThrow(), finding.reason());
             assertLacks(topic.headline(), "#", "@", "|");

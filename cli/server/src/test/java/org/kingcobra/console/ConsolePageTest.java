@@ -99,7 +99,8 @@ class ConsolePageTest {
         assertLacks(between(page, "proof", "statistics"), "cheat", "sloppy");
         assertHas(between(page, "statistics", "testimony"), "cheat", "6 of the last 6 observations were bad");
         assertLacks(between(page, "statistics", "testimony"), "forger", "sloppy");
-        assertHas(between(page, "testimony", "replicas"), "sloppy", "lost 1 of 1 recent case");
+        assertLacks(between(page, "summary", "replicas"), "sloppy");
+        assertHas(between(page, "verdicts-testimony", "tree"), "sloppy", "claim upheld");
         assertHas(
                 page,
                 "That bound holds only if",

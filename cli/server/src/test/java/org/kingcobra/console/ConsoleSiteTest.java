@@ -310,9 +310,9 @@ class ConsoleSiteTest {
             channels.forEach(channel -> town.measure(channel, 3_000, channel.equals("a") ? -2_500 : 1_500));
             harness.advance(MINUTE);
         }
-        String low = "<b>25</b> <bdi>°C</bdi> too low in 5 rounds";
+        String low = "<b>25</b> °C too low in 5 rounds";
         assertHas(open("/channel?name=a"), low);
-        assertHas(open(path("window")), low, "<b>15</b> <bdi>°C</bdi> too high in 5 rounds");
+        assertHas(open(path("window")), low, "<b>15</b> °C too high in 5 rounds");
         assertHas(between(open("/"), "statistics", "testimony"), "a/window", "e/window", "<b>1</b> suspected");
 
         Pattern probability = Pattern.compile("probability of at most [\\d.]+ %");

@@ -28,6 +28,7 @@ import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.console.Assessment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -106,23 +107,12 @@ public final class ConvictionsCommand extends Subcommand {
     }
 
     /** One line: the replica, its offense and the consequence. */
-    static String summary(FaultRecord record, Conviction conviction) {
+    private static String summary(FaultRecord record, Conviction conviction) {
         return SafeText.line(record.accused(conviction).name() + " " + conviction.describeOffense() + "; "
-                + outcome(record, conviction));
-    }
-
-    private static String outcome(FaultRecord record, Conviction conviction) {
-        Optional<FaultRecord.Entry> member = member(record, conviction.key());
-        if (conviction.lift().isPresent()) {
-            Conviction.Lift lift = conviction.lift().get();
-            return "lifted at " + lift.time() + ": " + lift.reason();
-        } else if (member.isEmpty()) {
-            return conviction
-                    .replacedBy()
-                    .map(id -> "replaced by standby " + id)
-                    .orElse("no longer a member");
-        }
-        return member.get().isSkipped() ? "skipped as leader" : "still a member";
+                + conviction
+                        .lift()
+                        .map(lift -> "lifted at " + lift.time() + ": " + lift.reason())
+                        .orElse(Assessment.consequence(record, conviction)));
     }
 
     private static Optional<FaultRecord.Entry> member(FaultRecord record, ClientId key) {

@@ -25,10 +25,12 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.runtime.remote.DecidedBatches;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -44,10 +46,10 @@ import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.console.Assessment;
 import org.kingcobra.console.Assessment.Topic;
-import org.kingcobra.console.ConsoleReader;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.Finding;
 import org.kingcobra.console.Finding.Scope;
+import org.kingcobra.console.Lookups;
 import org.kingcobra.console.PartyState;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ShareSection;
@@ -64,6 +66,9 @@ public final class StatusCommand extends Subcommand {
     private static final int POLL_MILLIS = 500;
     private static final int QUEUES_SHOWN = 5;
     private static final Set<Scope> DETECTIONS = Set.of(Scope.DETECTION, Scope.SERVICES);
+
+    private static final String WHY_HISTORY =
+            "This prevents replicas with empty folders from starting a second history.";
 
     @Mixin
     private GroupFileOptions group;
@@ -185,16 +190,14 @@ public final class StatusCommand extends Subcommand {
                 (isReadable ? read(config, identity, unread) : unread).withStatus(status, config.historyId());
         Assessment assessment = new Assessment(snapshot, problem);
         List<Topic> topics = assessment.topics();
+        Optional<Digest> unnamed =
+                status.historyId().filter(_ -> config.historyId().isEmpty() && !assessment.hasOutage());
         List<String> notes = Streams.concat(
                         facts(snapshot, status),
                         topics.stream().flatMap(Topic::lines),
                         commandsOfSplit(config, status).stream(),
-                        status
-                                .historyId()
-                                .filter(_ -> config.historyId().isEmpty() && !assessment.hasOutage())
-                                .map(agreed ->
-                                        "Add the line 'history: " + agreed + "' to each group.yaml. This prevents"
-                                                + " replicas with empty folders from starting a second history.")
+                        unnamed
+                                .map(id -> "Add the line 'history: " + id + "' to each group.yaml. " + WHY_HISTORY)
                                 .stream())
                 .toList();
         long ready = status.replicas().stream()
@@ -299,19 +302,21 @@ public final class StatusCommand extends Subcommand {
         Optional<FaultRecord> record = Optional.empty();
         try (Client client = ReaderOptions.connect(config, identity, readTimeout())) {
             record = Optional.of(client.faultRecord());
-            Map<ClientId, String> parties = config.chain().newest().parties();
-            Map<ClientId, String> names = ConsoleSnapshot.byClient(
-                    client::call, ConsoleSnapshot.namesOf(config, parties.getOrDefault(client.key(), "")));
+            Configuration newest = config.chain().newest();
+            String party = newest.parties().getOrDefault(client.key(), "");
+            Map<ClientId, String> names =
+                    ConsoleSnapshot.byClient(client::call, ConsoleSnapshot.namesOf(config, party));
             ServiceHealth health = ServiceHealth.read(client::call, names, Instant.now());
+            GroupAuthority asked = new GroupAuthority(client);
             ConsoleSnapshot read = ConsoleSnapshot.ofHealth(
-                    client.groupId(), Optional.of(health.now()), record, health, ConsoleReader.readShares(client));
-            return config.chain()
-                    .newest()
-                    .authority()
-                    .filter(_ -> !parties.isEmpty())
-                    .map(authority -> read.withParties(
-                            new PartyState(authority, parties, PartyState.usageFor(client), List.of())))
-                    .orElse(read);
+                    client.groupId(), Optional.of(health.now()), record, health, Lookups.ifGoverning(asked::forecasts));
+            return newest.parties().isEmpty()
+                    ? read
+                    : read.withParties(new PartyState(
+                            newest.authority().orElseThrow(),
+                            newest.parties(),
+                            Lookups.ifGoverning(asked::usage),
+                            List.of()));
         } catch (ClientException | RefusedException e) {
             problem = Optional.of(Finding.ofFailure(e));
             return ConsoleSnapshot.ofHealth(unread.group(), Optional.empty(), record, unread.health(), List.of());

@@ -125,9 +125,7 @@ final class ServiceMeters implements AutoCloseable {
         int readable = isCurrent && !hasFailed ? 1 : 0;
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         registry.config().commonTags("replica", Integer.toString(replica));
-        Gauge.builder("kingcobra.services.readable", () -> readable)
-                .description("1 if the warnings of the services are current")
-                .register(registry);
+        gauge(registry, "services.readable", Tags.empty(), readable, "1 if the warnings of the services are current");
         warnings.ifPresent(all -> {
             for (Kind kind : Iterables.filter(List.of(Kind.values()), each -> each.scope() == Scope.SERVICES)) {
                 for (Owner owner : Owner.values()) {
@@ -136,10 +134,13 @@ final class ServiceMeters implements AutoCloseable {
             }
         });
         for (LateWork oldest : waiting.overdue()) {
-            Gauge.builder("kingcobra.overdue.work.seconds", oldest.overdue()::toSeconds)
-                    .description("The age of a service's oldest overdue work")
-                    .tag("service", oldest.owner())
-                    .register(registry);
+            long seconds = oldest.overdue().toSeconds();
+            gauge(
+                    registry,
+                    "overdue.work.seconds",
+                    Tags.of("service", oldest.owner()),
+                    seconds,
+                    "The age of a service's oldest overdue work");
         }
         waiting.queues().stream().filter(queue -> queue.owner() == Owner.NAMED).forEach(queue -> bind(registry, queue));
         text = registry.scrape();
@@ -148,16 +149,20 @@ final class ServiceMeters implements AutoCloseable {
 
     private static void bind(MeterRegistry registry, QueueHealth queue) {
         Tags tags = Tags.of("queue", queue.backlog().queue());
-        Gauge.builder("kingcobra.queue.items", queue.backlog()::depth)
-                .description("The ready and the claimed items of a work queue")
-                .tags(tags)
-                .register(registry);
-        Gauge.builder("kingcobra.queue.oldest.seconds", queue.age().orElse(Duration.ZERO)::toSeconds)
-                .description("The age of a work queue's oldest item")
-                .tags(tags)
-                .register(registry);
-        Gauge.builder("kingcobra.queue.dead.letters", queue.backlog()::deadLetters)
-                .description("The dead letters of a work queue")
+        long age = queue.age().orElse(Duration.ZERO).toSeconds();
+        gauge(
+                registry,
+                "queue.items",
+                tags,
+                queue.backlog().depth(),
+                "The ready and the claimed items of a work queue");
+        gauge(registry, "queue.oldest.seconds", tags, age, "The age of a work queue's oldest item");
+        gauge(registry, "queue.dead.letters", tags, queue.backlog().deadLetters(), "The dead letters of a work queue");
+    }
+
+    private static void gauge(MeterRegistry registry, String name, Tags tags, long value, String description) {
+        Gauge.builder("kingcobra." + name, () -> value)
+                .description(description)
                 .tags(tags)
                 .register(registry);
     }
@@ -171,14 +176,14 @@ final class ServiceMeters implements AutoCloseable {
                     .and("subject", isListed ? SafeText.line(warning.name()) : "(see kingcobra status)")
                     .and("offense", isListed && warning.evidence().isPresent() ? SafeText.line(warning.reason()) : ""));
         }
-        Gauge.builder("kingcobra.service.warnings", series::size)
-                .description("Services, sensors, keys, channels or types that need attention")
-                .tags(tags)
-                .register(registry);
-        series.forEachEntry((labels, count) -> Gauge.builder("kingcobra.service.warning.subjects", () -> count)
-                .description("The same warnings, with their subjects and evidence")
-                .tags(labels)
-                .register(registry));
+        gauge(
+                registry,
+                "service.warnings",
+                tags,
+                series.size(),
+                "Services, sensors, keys, channels or types that need attention");
+        String meaning = "The same warnings, with their subjects and evidence";
+        series.forEachEntry((labels, count) -> gauge(registry, "service.warning.subjects", labels, count, meaning));
     }
 
     /** Before the first read there are no counts, so that an unknown health does not look like a good one. For any thread. */

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.demo;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,8 @@ import org.kingcobra.picture.FlowPicture;
 
 /** The console's page of a cloud, with the comparison with the true offenders, and the flow of all money. */
 final class DemoPage {
+    private static final int FLOWS_LISTED = 5;
+
     private DemoPage() {}
 
     static String of(Population population, Cloud cloud, CloudReport report) {
@@ -50,10 +53,18 @@ final class DemoPage {
                                 && !payment.to().equals(court))
                         .iterator())
                 .contract(key -> names.getOrDefault(key, key.abbreviated()));
+        List<List<Object>> largest = trade.edges().stream()
+                .sorted(Comparator.comparingLong(edge -> -edge.amount()))
+                .limit(FLOWS_LISTED)
+                .map(edge -> List.<Object>of(edge.payer(), edge.payee(), edge.amount()))
+                .toList();
         return new ConsolePage.Section(
                 "flow",
                 "Flow",
-                "The money that has changed hands, without minting and without the court's bonds, fees and payouts. On a narrow screen, scroll it sideways.",
-                Html.of("<div class='card flow'>{}</div>", Html.trusted(FlowPicture.svg(trade, Set.of()))));
+                "The money that has changed hands, without minting and without the court's bonds, fees and payouts. The table has the largest flows.",
+                Html.of(
+                        "<div class='card flow'>{}</div><br>{}",
+                        Html.trusted(FlowPicture.svg(trade, Set.of())),
+                        Html.table(List.of("Payer", "Payee", "Amount"), largest)));
     }
 }
