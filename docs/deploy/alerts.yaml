@@ -155,6 +155,7 @@ groups:
         expr: increase(kingcobra_client_wrong_answers_total[15m]) > 0
         labels: {severity: warning, evidence: testimony}
         annotations:
+          findings: reported_replica
           summary: "Testimony: the client in {{ $labels.instance }} has seen wrong answers, without proof. Its log identifies the replica."
       - alert: KingCobraDiverged
         expr: increase(kingcobra_divergences_total[1h]) > 0

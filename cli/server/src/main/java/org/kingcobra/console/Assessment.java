@@ -17,6 +17,7 @@ import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.FaultRecord.Availability;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.PartyUsage;
+import org.kingcobra.bft.status.ReportedReplica;
 import org.kingcobra.bft.status.Split;
 import org.kingcobra.console.Finding.Kind;
 import org.kingcobra.console.Finding.Owner;
@@ -88,6 +89,7 @@ public final class Assessment {
                 },
                 () -> found.add(Finding.about(Kind.UNCHECKED_REPLICAS, "", "The replicas have not reported yet.")));
         record.ifPresent(this::ofRecord);
+        snapshot.reported().stream().filter(each -> !convicted.contains(each.replica())).forEach(this::ofReports);
         snapshot.parties().map(PartyState::usage).ifPresent(this::ofParties);
         found.addAll(ShareSection.of(snapshot).findings());
         found.addAll(services.warnings());
@@ -115,6 +117,15 @@ public final class Assessment {
                 found.add(Finding.against(Kind.ABSENT_REPLICA, replica, EvidenceClass.STATISTICAL, reason));
             }
         }
+    }
+
+    /** Any client can report any replica, so this is only a notice. */
+    private void ofReports(ReportedReplica reports) {
+        String name = "replica " + reports.replica();
+        String reason = name + " was reported for false reads by " + Html.count(reports.clients(), "client") + ", last at "
+                + reports.last() + ". That is no proof: check its code and its data.";
+        Optional<EvidenceClass> testimony = Optional.of(EvidenceClass.TESTIMONY);
+        found.add(new Finding(Kind.REPORTED_REPLICA, name, name, Owner.OTHER, testimony, reason, Optional.empty()));
     }
 
     static String intervals(Availability heard) {

@@ -88,6 +88,7 @@ public final class ConsoleReader {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(client.faultRecord()),
+                client.reportedReplicas(),
                 health.members().map(members -> readCourt(members, now)),
                 health,
                 readChannels(health),

@@ -14,6 +14,7 @@ import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.GroupStatus;
+import org.kingcobra.bft.status.ReportedReplica;
 import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.court.CourtCase;
 import org.kingcobra.court.CourtCommands.Lifted;
@@ -46,6 +47,7 @@ public record ConsoleSnapshot(
         Optional<GroupStatus> status,
         Optional<Digest> history,
         Optional<FaultRecord> replicas,
+        List<ReportedReplica> reported,
         Optional<CourtState> court,
         ServiceHealth health,
         List<ChannelState> channels,
@@ -153,6 +155,7 @@ public record ConsoleSnapshot(
                 Optional.empty(),
                 Optional.empty(),
                 record,
+                List.of(),
                 Optional.empty(),
                 health,
                 List.of(),
@@ -164,12 +167,18 @@ public record ConsoleSnapshot(
     /** Adds the replicas' own reports, from {@code Clients.status}. */
     public ConsoleSnapshot withStatus(GroupStatus reports, Optional<Digest> wanted) {
         return new ConsoleSnapshot(
-                group, readAt, Optional.of(reports), wanted, replicas, court, health, channels, money, parties, shares);
+                group, readAt, Optional.of(reports), wanted, replicas, reported, court, health, channels, money, parties, shares);
+    }
+
+    /** Adds the replicas that clients have reported. */
+    public ConsoleSnapshot withReported(List<ReportedReplica> named) {
+        return new ConsoleSnapshot(
+                group, readAt, status, history, replicas, named, court, health, channels, money, parties, shares);
     }
 
     /** Adds the parties. */
     public ConsoleSnapshot withParties(PartyState state) {
         return new ConsoleSnapshot(
-                group, readAt, status, history, replicas, court, health, channels, money, Optional.of(state), shares);
+                group, readAt, status, history, replicas, reported, court, health, channels, money, Optional.of(state), shares);
     }
 }

@@ -64,6 +64,7 @@ public record Finding(
         DAMAGED_FILES(WARNING, UPKEEP, "Damaged files at @"),
         HISTORY_HOLE(WARNING, UPKEEP, "The history has a hole at @"),
         DISTRUSTED_REPLICA(WARNING, DETECTION, "peers suspect @"),
+        REPORTED_REPLICA(WARNING, DETECTION, "clients have reported @ for false reads"),
         ABSENT_REPLICA(INFO, DETECTION, "@ has|have been absent"),
         DOUBTFUL_ADDRESS(INFO, UPKEEP, "Some peers cannot reach @"),
 

@@ -31,6 +31,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.GroupStatus.MemberStatus;
+import org.kingcobra.bft.status.ReportedReplica;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.Assessment.Topic;
 import org.kingcobra.console.ConsoleSnapshot.AssetState;
@@ -150,6 +151,18 @@ class AssessmentTest {
                 overview(suspended.withStatus(without(1, 2), Optional.empty())),
                 "critical-text",
                 "Too many voters are not ready: replicas 1, 2.");
+    }
+
+    @Test
+    void aReportedReplicaIsANoticeAndNoOutage() {
+        ConsoleSnapshot snapshot = snapshot("acme")
+                .withStatus(READY, Optional.empty())
+                .withReported(List.of(new ReportedReplica(2, 3, Instant.EPOCH)));
+        Assessment assessment = new Assessment(snapshot, Optional.empty());
+
+        assertEquals(Severity.INFO, assessment.topics().getFirst().severity());
+        assertEquals(Optional.of(1L), assessment.faultsStillTolerated());
+        assertHas(between(overview(snapshot), "testimony", "replicas"), "replica 2 was reported", "by 3 clients");
     }
 
     @Test
