@@ -448,4 +448,29 @@ class ProjectorTest {
                 SetupException.class,
                 () -> new Projections(List.of(projection, projection), new StaticListableBeanFactory()));
     }
+
+    record Noted(String text) {}
+
+    @Test
+    void aStoredNulReachesTheDatabaseAsItsSymbol() throws InterruptedException {
+        Client shop = ServiceHarness.with(Services.mount("notes", service -> {
+                    service.event(Noted.class);
+                    service.command(Tally.Add.class, (add, call) -> {
+                        List.of("tea\0", "'); --\n\\0").forEach(text -> call.publish(new Noted(text)));
+                        return 0L;
+                    });
+                    return service;
+                }))
+                .client("shop");
+        add(shop, 1, 1);
+        sql.execute("create table notes (text varchar check (position(char(0), text) = 0))");
+        SqlProjection<Noted> notes = SqlProjection.of(
+                "notes",
+                "notes",
+                Noted.class,
+                event ->
+                        sql.update("insert into notes values (?)", event.value().text()));
+        assertProjects(new Projector<>(notes, shop, new SqlProjection.Database(source, transactions)));
+        assertEquals(List.of("tea\u2400", "'); --\n\\0"), sql.queryForList("select text from notes", String.class));
+    }
 }

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Iterables;
 import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -22,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -76,6 +78,9 @@ final class ValueReader {
     private long sortingSteps;
     private UnaryOperator<Object> ids = UnaryOperator.identity();
 
+    /** Replaces or refuses each text that holds U+0000. Without it, texts are not searched. */
+    private @Nullable UnaryOperator<String> onNul;
+
     /** The record that is being read, and its field, if the reader is within one. */
     private @Nullable Plan atStruct;
 
@@ -105,6 +110,11 @@ final class ValueReader {
         reader.isRequest = true;
         reader.ids = ids;
         return reader;
+    }
+
+    ValueReader onNul(UnaryOperator<String> handling) {
+        onNul = handling;
+        return this;
     }
 
     /** The work of sorting the sets and maps so far: about n log n comparisons each, two to a step. */
@@ -471,7 +481,7 @@ final class ValueReader {
                     canonical.equals(bytes) || canonical.equals(withoutZeros(message.getDescriptorForType(), bytes)),
                     "expected known fields, each once, by ascending number");
         }
-        return message;
+        return onNul == null ? message : checkedForNul(message);
     }
 
     /** Leaves out the zeros that generated code does not write. The bytes have been parsed, so their depth is bounded. */
@@ -615,7 +625,32 @@ final class ValueReader {
                 isCheckedFirst || text.indexOf(REPLACEMENT_CHARACTER) < 0 || Utf8.isWellFormed(input, position, length),
                 "expected UTF-8");
         position += length;
-        return text;
+        return checkedForNul(text);
+    }
+
+    private String checkedForNul(String text) {
+        return onNul == null || text.indexOf(0) < 0 ? text : onNul.apply(text);
+    }
+
+    /** Returns the same object if it holds no U+0000. */
+    private Object checkedForNul(Object value) {
+        if (value instanceof String text) {
+            return checkedForNul(text);
+        } else if (value instanceof List<?> elements) {
+            List<Object> checked = elements.stream().map(this::checkedForNul).toList();
+            return Iterables.elementsEqual(elements, checked) ? value : checked;
+        } else if (value instanceof Message message) {
+            Message.Builder changed = null;
+            for (Map.Entry<FieldDescriptor, Object> field :
+                    message.getAllFields().entrySet()) {
+                Object checked = checkedForNul(field.getValue());
+                if (!checked.equals(field.getValue())) {
+                    changed = (changed == null ? message.toBuilder() : changed).setField(field.getKey(), checked);
+                }
+            }
+            return changed == null ? message : changed.build();
+        }
+        return value;
     }
 
     private ByteString bytes(int length) {

@@ -2,10 +2,12 @@ package org.kingcobra.bft.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Int64Value;
+import com.google.protobuf.StringValue;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -15,13 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.typed.Explain;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -146,5 +151,47 @@ class RequestDecodingTest {
     void anEmptyBodyMayBeWritten() {
         ByteString payload = new NamedRequest("Order", ByteString.EMPTY).encode();
         assertEquals("0 false", outcome(payload.concat(ByteString.fromHex("1200"))));
+    }
+
+    record Note(List<String> texts, Optional<StringValue> wrapped) implements Command<String> {}
+
+    record Find(String text) implements Query<String> {}
+
+    record Repeat() implements Command<String> {}
+
+    @Test
+    void onlyAClientsCommandIsRefusedForANul() {
+        Client client = ServiceHarness.with(
+                        Services.mount("notes", service -> {
+                            service.command(Note.class, (note, call) -> String.join("", note.texts()));
+                            service.query(Find.class, Find::text);
+                            return service;
+                        }),
+                        Services.mount("old", service -> {
+                            service.command(
+                                    Repeat.class,
+                                    (repeat, call) -> call.call(new Note(List.of("stored\0"), Optional.empty())));
+                            return service;
+                        }))
+                .client("ann");
+        for (Note note : List.of(
+                new Note(List.of("a", "tea\0"), Optional.empty()),
+                new Note(List.of(), Optional.of(StringValue.of("\0"))))) {
+            Reply refusal = assertThrows(RefusedException.class, () -> client.call(note))
+                    .reply();
+            String reason = Explain.withReason(client, NamedRequest.TAG, NamedRequest.payloadOf(note), refusal)
+                    .toString();
+            assertTrue(reason.matches("MALFORMED_COMMAND.* U\\+0000: .*"), reason);
+        }
+        assertEquals("tea\0", client.call(new Find("tea\0")));
+        assertEquals("stored\0", client.call(new Repeat()));
+    }
+
+    @Test
+    void aNulIsReplacedInEachTextOfAValue() throws MalformedStateException {
+        assertEquals(
+                new Note(List.of("a", "?b?"), Optional.of(StringValue.of("c?"))),
+                RecordCodec.of(Note.class)
+                        .replaceNul(new Note(List.of("a", "\0b\0"), Optional.of(StringValue.of("c\0"))), '?'));
     }
 }

@@ -42,7 +42,17 @@ class ServiceIndexProperties {
 
     record Player(String team, long shirt) {}
 
-    record Step(Verb verb, String name, Player player, boolean isUndone, boolean isRestored) implements Command<Done> {}
+    record Step(Verb verb, String name, Player player, boolean isUndone, boolean isRestored) implements Command<Done> {
+        /** A command cannot hold the lowest byte, so it travels as the next one. */
+        Step replacing(char old, char next) {
+            return new Step(
+                    verb,
+                    name.replace(old, next),
+                    new Player(player.team().replace(old, next), player.shirt()),
+                    isUndone,
+                    isRestored);
+        }
+    }
 
     /** Adds or removes so many entries that the map and its indexes move their buffers to pages. */
     record Ballast(boolean isAdded) implements Command<Done> {}
@@ -65,7 +75,8 @@ class ServiceIndexProperties {
                     players.put(i + "x".repeat(1_900), new Player("ballast", i));
                 }
             });
-            service.action(Step.class, (step, call) -> {
+            service.action(Step.class, (sent, call) -> {
+                Step step = sent.replacing('\1', '\0');
                 try {
                     switch (step.verb()) {
                         case PUT -> players.put(step.name(), step.player());
@@ -125,7 +136,8 @@ class ServiceIndexProperties {
         for (Step step : steps) {
             assertEquals(
                     !step.isUndone(),
-                    harness.execute(ServiceHarness.identity("alice"), step).isDone());
+                    harness.execute(ServiceHarness.identity("alice"), step.replacing('\0', '\1'))
+                            .isDone());
             if (!step.isUndone()) {
                 switch (step.verb()) {
                     case PUT ->
