@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.google.common.base.Ascii;
 import com.google.common.base.Utf8;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
@@ -232,6 +233,11 @@ public final class JsonEncoder {
 
     private List<ByteString> elements(DataType type, String path, Node node) throws IOException {
         checkArgument(node.token == JsonToken.START_ARRAY, "expected an array as %s, got %s", path, node);
+        checkArgument(
+                node.elements.size() < RecordCodec.REQUEST_VALUES_MAX,
+                "%s is too long: expected at most %s values in a request",
+                path,
+                RecordCodec.REQUEST_VALUES_MAX);
         List<ByteString> elements = new ArrayList<>();
         for (Node element : node.elements) {
             elements.add(value(type, path + "[" + elements.size() + "]", element));
@@ -304,7 +310,11 @@ public final class JsonEncoder {
             case BYTES -> out.writeByteArrayNoTag(HexFormat.of().parseHex(text));
             case CLIENT_ID, CLIENT_KEY -> out.writeBytesNoTag(key(names, text).key());
             case DIGEST -> out.writeBytesNoTag(new Digest(ByteString.fromHex(text)).bytes());
-            case UUID -> out.writeStringNoTag(UUID.fromString(text).toString());
+            case UUID -> {
+                String canonical = UUID.fromString(text).toString(); // The parser pads groups that lack digits.
+                checkArgument(Ascii.equalsIgnoreCase(canonical, text));
+                out.writeStringNoTag(canonical);
+            }
             case LOCAL_DATE -> out.writeStringNoTag(LocalDate.parse(text).toString());
             case LOCAL_TIME,
                     LOCAL_DATE_TIME,
@@ -344,6 +354,7 @@ public final class JsonEncoder {
 
     private static double inRange(double value, String text) {
         checkArgument(!Double.isInfinite(value) || text.endsWith("Infinity"));
+        checkArgument(!text.matches("(?is).*[df]\\s*")); // Java would read 5d as 5.
         return value;
     }
 

@@ -100,11 +100,14 @@ public final class RelayApi extends GatewayApi {
     private FullHttpResponse route(HttpRequest request, ByteString body, HttpApi.Exchange exchange)
             throws HttpProblem, InterruptedException {
         HttpMethod method = request.method();
-        if (!new QueryStringDecoder(request.uri()).path().equals(PATH)) {
+        QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+        if (!uri.path().equals(PATH)) {
             throw new HttpProblem(
                     HttpResponseStatus.NOT_FOUND,
                     "UNKNOWN_PATH",
                     "This gateway only relays signed envelopes. Post them to " + PATH + ".");
+        } else if (HttpApi.hasParameters(uri)) {
+            throw HttpProblem.invalid("The relay takes no parameters. Remove them from the URL.");
         } else if (method.equals(HttpMethod.POST)) {
             CallScope scope = CallScope.current();
             Envelope envelope = accepted(body);

@@ -455,6 +455,47 @@ class HttpGatewayIT {
     }
 
     @Test
+    void noPartOfARequestIsDroppedOrReadAsOtherText() throws Exception {
+        serve();
+        assertEquals("400 INVALID_REQUEST", outcome(post("/shelf/Add?note=x", "{'sku':'tea','amount':1}")));
+        assertEquals("400 INVALID_REQUEST", outcome(add(1).header("Idempotency-Key", "second")));
+        assertEquals(
+                "400 INVALID_REQUEST",
+                outcome(get("/shelf/CountOf?sku=tea").method("GET", HttpRequest.BodyPublishers.ofString("{}"))));
+        assertEquals("400 INVALID_REQUEST", outcome(get("/shelf/CountOf?sku=m%FCsli")));
+        assertEquals("200 {'amount':'0'}", outcome(get("/shelf/CountOf?sku=tea")));
+        assertEquals("200 {'amount':'2'}", outcome(post("/shelf/Add", "{'sku':'m\u00fcsli','amount':2}")));
+        String end = " HTTP/1.1\r\n" + LOGIN + "Connection: close\r\n\r\n";
+        assertTrue(talk("GET /shelf/CountOf?sku=m\u00fcsli" + end).endsWith("{\"amount\":\"2\"}"));
+        assertTrue(talk("GET /shelf/CountOf?sku=tea#2" + end).startsWith("HTTP/1.1 400"));
+    }
+
+    @Test
+    void limitsHeadAndAcceptFollowTheStandard() throws Exception {
+        serve();
+        assertEquals("414 URL_TOO_LONG", outcome(get("/shelf/CountOf?sku=" + "x".repeat(5_000))));
+        assertEquals("431 HEADERS_TOO_LARGE", outcome(add(1).header("Cookie", "x".repeat(9_000))));
+        assertEquals("200 ", outcome(get("/shelf/CountOf?sku=tea").HEAD()));
+        Map<String, String> types = Map.of(
+                "application/cbor, */*", HttpApi.RECEIPT,
+                "application/json;q=0.5, Application/CBOR", HttpApi.RECEIPT,
+                "application/cbor;q=0.1, */*", HttpApi.JSON,
+                "application/cbor; q=0", HttpApi.JSON,
+                "*/*", HttpApi.JSON);
+        for (Map.Entry<String, String> each : types.entrySet()) {
+            HttpRequest request = get("/shelf/CountOf?sku=tea")
+                    .header("Accept", each.getKey())
+                    .build();
+            assertEquals(
+                    Optional.of(each.getValue()),
+                    http.send(request, HttpResponse.BodyHandlers.discarding())
+                            .headers()
+                            .firstValue("Content-Type"),
+                    each.getKey());
+        }
+    }
+
+    @Test
     void pipelinedRequestsAreAnsweredInOrder() throws Exception {
         serve();
         String body = "{\"sku\":\"tea\",\"amount\":5}";
