@@ -53,6 +53,7 @@ archiving_java() {
 # Only a whole archive that Java accepts gets the final name.
 dump_classes() (
     unset KINGCOBRA_CONFIG KINGCOBRA_KEY_PASSWORD
+    sh -c 'echo $PPID' >"$work/pid" # In a subshell, $$ is the id of its parent.
     set -- archiving_java "-XX:ErrorFile=$work/error"
     "$@" "-XX:DumpLoadedClassList=$work/loaded" org.kingcobra.server.ClassDataTrainingRun "$work/group" &&
         grep -E "$archived" "$work/loaded" >"$work/classes" &&
@@ -69,18 +70,20 @@ remove_if_damaged() {
 }
 
 # The folder $work is the lock, for which nobody waits. After a failure it stays, and delays the next attempt by a day.
+# Until then it holds the id of the process that fills it, so the lock of a killed process is taken over.
 make_archive() {
     work=$archive.work
     mkdir -m 755 "$class_data" 2>/dev/null || :
     is_protected "$class_data" || return 0
     find "$class_data" -mindepth 1 -maxdepth 1 \( ! -name "$jars_key-*" -o -mmin +1440 \) \
         -exec rm -rf {} + 2>/dev/null || :
+    [ ! -s "$work/pid" ] || kill -0 "$(cat "$work/pid")" 2>/dev/null || rm -rf "$work" 2>/dev/null || :
     mkdir -m 700 "$work" 2>/dev/null || return 0
-    [ ! -t 2 ] || echo "kingcobra: preparing faster starts, once; about 20 seconds (KINGCOBRA_CLASS_DATA=off skips it)" >&2
+    echo "kingcobra: preparing faster starts, once; about 20 seconds (KINGCOBRA_CLASS_DATA=off skips it)" >&2
     if dump_classes </dev/null >"$work/log" 2>&1; then
         rm -rf "$work"
     else
-        rm -rf "$work/archive" "$work/group"
+        rm -rf "$work/archive" "$work/group" "$work/pid"
         echo "kingcobra: no class-data archive could be made, so commands start more slowly; log: $work/log" >&2
     fi
 }

@@ -70,6 +70,10 @@ class ClassDataTest {
     }
 
     private String run(String name) throws IOException {
+        return output(name).replaceFirst("kingcobra: preparing faster starts.*\n", "");
+    }
+
+    private String output(String name) throws IOException {
         ProcessBuilder command = new ProcessBuilder(home + "/bin/kingcobra", name).directory(home.toFile());
         command.environment().put("JAVA_HOME", home.toString());
         command.environment().putAll(environment);
@@ -205,5 +209,16 @@ class ClassDataTest {
     void aCommandRunsWhereTheFolderCannotBeMade() throws IOException {
         write("class-data", "a file is in the way");
         assertEquals("plain", run("client"));
+    }
+
+    @Test
+    void theLockOfAKilledStartIsTakenOverAndTheWaitIsAnnounced() throws IOException {
+        assertEquals("archive 1", run("client"));
+        Path archive = onlyEntry();
+        Files.delete(archive);
+        String ended = Programs.run(0, new ProcessBuilder("sh", "-c", "echo $$"));
+        write(archive + ".work/pid", ended);
+        String output = output("client");
+        assertTrue(output.matches("kingcobra: preparing faster starts.*\narchive 2"), output);
     }
 }
