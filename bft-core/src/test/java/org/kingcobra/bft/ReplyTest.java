@@ -49,4 +49,12 @@ class ReplyTest {
                 "the command took effect, but ended with STATUS_9999",
                 assertThrows(IllegalStateException.class, ended::orThrow).getMessage());
     }
+
+    @Test
+    void anExplanationIsEscapedAndNeverDropped() {
+        assertEquals(
+                "MALFORMED_COMMAND, without effect: tea\\u{a}\\u{1b}\\u{202e}milk",
+                Reply.malformed("tea\n\u001b\u202emilk").toString());
+        assertEquals("DONE, with effect: 2 bytes", Reply.done("\b\1").toString());
+    }
 }

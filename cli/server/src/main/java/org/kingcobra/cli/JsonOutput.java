@@ -17,6 +17,7 @@ import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ import org.kingcobra.bft.model.Digest;
 public final class JsonOutput {
     /** Text that is JSON already. */
     public record Raw(String json) {}
+
+    /** A component that is a record, whose components join those of its owner. */
+    public record Inline(Record members) {}
 
     private static final List<Form<?>> FORMS = List.of(
             new Form<>(Raw.class, raw -> raw),
@@ -91,7 +95,11 @@ public final class JsonOutput {
             Method accessor = component.getAccessor();
             accessor.setAccessible(true);
             try {
-                object.put(component.getName(), accessor.invoke(value));
+                Object member = accessor.invoke(value);
+                object.putAll(
+                        member instanceof Inline(Record members)
+                                ? components(members)
+                                : Collections.singletonMap(component.getName(), member));
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("cannot read " + component, e);
             }

@@ -5,16 +5,23 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.joran.JoranConfigurator;
-import ch.qos.logback.classic.pattern.ClassicConverter;
+import ch.qos.logback.classic.pattern.ThrowableHandlingConverter;
+import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.core.pattern.Converter;
+import ch.qos.logback.core.pattern.ConverterUtil;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.Status;
 import com.google.common.base.Throwables;
+import com.google.common.reflect.Reflection;
 import java.io.File;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +49,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     static void apply(LoggerContext loggers, String setting) throws UsageException {
         for (String word : List.of("m", "msg", "message")) {
             PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, SafeMessage::new);
+        }
+        for (String word :
+                List.of("ex", "exception", "throwable", "xEx", "xException", "xThrowable", "rEx", "rootException")) {
+            PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, SafeTrace::new);
         }
         loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
         Level level = Level.toLevel(setting, null);
@@ -96,10 +107,41 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /** A message may quote an untrusted client, which must neither forge a line nor act on a terminal. */
-    private static final class SafeMessage extends ClassicConverter {
+    private static final class SafeMessage extends ThrowableHandlingConverter {
+        /** Logback would add its own converter to a pattern without a stack trace, but this class's type prevents that. */
+        @Override
+        public void start() {
+            if (Stream.iterate(getNext(), Objects::nonNull, Converter::getNext)
+                    .noneMatch(ThrowableHandlingConverter.class::isInstance)) {
+                SafeTrace trace = new SafeTrace();
+                trace.setContext(getContext());
+                ConverterUtil.findTail(this).setNext(trace);
+            }
+            super.start();
+        }
+
         @Override
         public String convert(ILoggingEvent event) {
             return SafeText.line(String.valueOf(event.getFormattedMessage()));
+        }
+    }
+
+    /** Escapes the messages of an exception, of its causes and of those that it has suppressed. */
+    private static final class SafeTrace extends ThrowableProxyConverter {
+        @Override
+        protected String throwableProxyToString(IThrowableProxy thrown) {
+            return super.throwableProxyToString(escaped(thrown));
+        }
+
+        private static IThrowableProxy escaped(IThrowableProxy thrown) {
+            return Reflection.newProxy(
+                    IThrowableProxy.class, (_, getter, arguments) -> switch (getter.invoke(thrown, arguments)) {
+                        case String text -> SafeText.line(text);
+                        case IThrowableProxy cause -> escaped(cause);
+                        case IThrowableProxy[] suppressed ->
+                            Stream.of(suppressed).map(SafeTrace::escaped).toArray(IThrowableProxy[]::new);
+                        case null, default -> getter.invoke(thrown, arguments);
+                    });
         }
     }
 }

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogSetupTest {
     private final LoggerContext loggers = new LoggerContext();
@@ -44,6 +48,29 @@ class LogSetupTest {
         loggers.getLogger("any").info("got {}", "a\nERROR: b");
         loggers.stop();
         assertEquals(List.of("INFO: got a\\u{a}ERROR: b"), Files.readAllLines(log));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%msg%n", "%msg%n%ex", "%message%n%xEx{full}"})
+    void aStackTraceIsWrittenOnceWithItsMessagesEscaped(String pattern) throws UsageException {
+        LogSetup.apply(loggers, "off");
+        PatternLayout layout = new PatternLayout();
+        layout.setContext(loggers);
+        layout.setPattern(pattern);
+        layout.start();
+        Exception thrown = new Exception("a\nERROR", new IOException("b\u001b"));
+        thrown.addSuppressed(new IOException("c\nERROR"));
+        assertEquals(
+                List.of(
+                        "failed",
+                        "java.lang.Exception: a\\u{a}ERROR",
+                        "Suppressed: java.io.IOException: c\\u{a}ERROR",
+                        "Caused by: java.io.IOException: b\\u{1b}"),
+                layout.doLayout(new LoggingEvent("", loggers.getLogger("any"), Level.WARN, "failed", thrown, null))
+                        .lines()
+                        .map(String::strip)
+                        .filter(line -> !line.matches("(at|\\.\\.\\.) .*"))
+                        .toList());
     }
 
     @ParameterizedTest

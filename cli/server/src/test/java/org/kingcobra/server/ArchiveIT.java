@@ -125,7 +125,7 @@ class ArchiveIT {
             Programs.run(0, kingcobra("status --config group.yaml --wait 120"));
             Programs.run(0, kingcobra("govern --config group.yaml permit alice"));
             assertEquals(
-                    "minted=3 to=alice coins=1\n",
+                    "minted=3 to=alice coins=1 asset=coin display=\"3 coin\"\n",
                     Programs.run(0, kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
             String scraped = get("http://" + hosts.get(1) + "/metrics");
             assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
@@ -160,7 +160,7 @@ class ArchiveIT {
     private void checkClassData() throws IOException, InterruptedException {
         ProcessBuilder call = kingcobra("client --config group.yaml --timeout 120 --as alice send 1 alice");
         call.environment().put("KINGCOBRA_JAVA_OPTIONS", "-Xlog:class+load:file=loaded");
-        assertEquals("sent=1 to=alice payment=2\n", Programs.run(0, call));
+        assertEquals("sent=1 to=alice payment=2 asset=coin display=\"1 coin\"\n", Programs.run(0, call));
         checkShared("loaded", "ClientCommand", "SslHandler", "BouncyCastleProvider");
     }
 

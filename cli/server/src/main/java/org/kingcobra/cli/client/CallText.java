@@ -1,11 +1,12 @@
 package org.kingcobra.cli.client;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
@@ -24,6 +25,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
@@ -167,11 +169,11 @@ final class CallText {
 
     private static String bytesJson(ByteString bytes) {
         if (bytes.size() > DECODED_BYTES_MAX) {
-            return "{\"bytes\":" + bytes.size() + ",\"sha256\":\"" + Digest.of(bytes) + "\"}";
+            return JsonOutput.of(ImmutableMap.of("bytes", bytes.size(), "sha256", Digest.of(bytes)));
         }
-        return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8())
-                ? "{\"text\":" + SafeText.json(bytes) + "}"
-                : "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}";
+        return SafeText.forDisplay(bytes)
+                .map(text -> JsonOutput.of(Map.of("text", text)))
+                .orElseGet(() -> JsonDecoder.undecoded(bytes));
     }
 
     /** Sentences that explain the answers of standard services whose records are hard to read. */

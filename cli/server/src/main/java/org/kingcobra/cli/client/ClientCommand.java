@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Stack;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
@@ -44,9 +44,12 @@ import org.kingcobra.market.TypeId;
 import org.kingcobra.market.typed.TypedMarket;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -115,21 +118,21 @@ public final class ClientCommand extends Subcommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "WORD",
+            parameterConsumer = Words.class,
             description = "one of the commands listed below, followed by its arguments")
-    private List<String> words;
+    private List<String> words = List.of();
 
     @Override
     public Integer call() throws UsageException, IOException {
         if (input != null) {
             words = Stream.concat(words.stream(), Stream.of(textOf(input))).toList();
         }
-        if (receipt != null
-                && (words.get(0).equals(Verb.DESCRIBE.word())
-                        || (!words.get(0).equals(Verb.IN)
-                                && Arrays.stream(Verb.values())
-                                        .noneMatch(verb -> verb.word().equals(words.get(0)))))) {
-            throw new UsageException("--receipt needs a single command or query, got " + SafeText.of(words.get(0)));
-        }
+        String first = words.get(0);
+        boolean isSingle = first.equals(TextCommand.IN) || Verb.named(first).isPresent();
+        refuseUnless(isSingle && !first.equals(Verb.DESCRIBE.word()), "a single command or query", "--receipt");
+        refuseUnless(isSingle, "a single command", "--id");
+        refuseUnless(first.equals("watch"), "watch", "--count");
+        refuseUnless(first.equals("sell"), "sell", "--loss-max", "--warranty", "--concurrency");
         if (isRecoverable && !(words.get(0).equals("key") && words.size() == 3)) {
             throw new UsageException("--recoverable belongs to a consent: expected key NAME PARTY");
         } else if (words.get(0).equals("key")) {
@@ -150,10 +153,14 @@ public final class ClientCommand extends Subcommand {
             return connected(this::awaitOrSell);
         }
         // Without a key, the group's own schema decides whether the request is a query.
-        String first =
-                words.get(0).equals(Verb.CALL.word()) && connection.signer == null ? Verb.QUERY.word() : words.get(0);
-        String line = Stream.concat(Stream.of(first), words.stream().skip(1)).collect(Collectors.joining(" "));
-        Verb verb = checked(line);
+        TextCommand command = checked(
+                first.equals(Verb.CALL.word()) && connection.signer == null
+                        ? Stream.concat(
+                                        Stream.of(Verb.QUERY.word()),
+                                        words.stream().skip(1))
+                                .toList()
+                        : words);
+        Verb verb = command.verb();
         connection.preferOwnKey(verb.isQuery());
         Path file = receipt;
         if (file != null) {
@@ -164,9 +171,17 @@ public final class ClientCommand extends Subcommand {
                 warn("partial view: this key sees only the cases that concern it or its clients");
             }
             return file == null
-                    ? print(verb, client.execute(line, Optional.ofNullable(id)))
-                    : printAndSave(verb, client.executeWithReceipt(line, Optional.ofNullable(id)), file);
+                    ? print(verb, client.execute(command, Optional.ofNullable(id)))
+                    : printAndSave(verb, client.executeWithReceipt(command, Optional.ofNullable(id)), file);
         });
+    }
+
+    private void refuseUnless(boolean isUsed, String user, String... options) throws UsageException {
+        for (String option : options) {
+            if (!isUsed && spec().commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new UsageException(option + " needs " + user + ", got " + SafeText.of(words.get(0)));
+            }
+        }
     }
 
     private static String textOf(Path file) throws UsageException {
@@ -175,7 +190,7 @@ public final class ClientCommand extends Subcommand {
             if (text.size() > INPUT_BYTES_MAX || !text.isValidUtf8()) {
                 throw new UsageException("invalid --input: expected at most " + INPUT_BYTES_MAX + " bytes of UTF-8");
             }
-            return text.toStringUtf8();
+            return text.toStringUtf8().replaceFirst("\\r?\\n\\z", "");
         } catch (IOException e) {
             throw new UsageException(
                     "cannot read --input (" + SafeText.line(e.toString()) + "): specify a readable file");
@@ -298,18 +313,14 @@ public final class ClientCommand extends Subcommand {
     }
 
     /** Detects usage errors before the connection is made. */
-    private Verb checked(String line) throws UsageException {
-        try {
-            Verb verb = Verb.of(line);
-            var _ = verb.asset(line);
-            boolean needsKey = (verb.arguments(line).isEmpty() && (verb == Verb.BALANCE || verb == Verb.BALANCES))
-                    || !verb.isQuery();
-            checkArgument(
-                    !needsKey || connection.signer != null, "%s requires a signing key: add --as NAME", verb.word());
-            return verb;
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
+    private TextCommand checked(List<String> given) throws UsageException {
+        TextCommand command = UsageException.checked("", () -> TextCommand.of(given));
+        Verb verb = command.verb();
+        boolean isOwnBalance = command.arguments().isEmpty() && (verb == Verb.BALANCE || verb == Verb.BALANCES);
+        if ((isOwnBalance || !verb.isQuery()) && connection.signer == null) {
+            throw new UsageException(verb.word() + " requires a signing key: add --as NAME");
         }
+        return command;
     }
 
     private int print(Verb verb, TextReply reply) throws UsageException {
@@ -393,6 +404,31 @@ public final class ClientCommand extends Subcommand {
                 config.genesis().groupId(),
                 parties.isEmpty() ? "" : party,
                 isRecoverable ? KeyRecovery.BY_PARTY : KeyRecovery.NONE);
+    }
+
+    /** Collects the words. A script may pass any text as one word, so a word that is a whole option must not stand in for it. */
+    static final class Words implements IParameterConsumer {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli passes a Stack.
+        public void consumeParameters(Stack<String> rest, ArgSpec parameter, CommandSpec command) {
+            List<String> words = Stream.concat(
+                            ((ClientCommand) command.userObject()).words.stream(), Stream.of(rest.pop()))
+                    .toList();
+            parameter.setValue(words);
+            List<String> all = command.commandLine().getParseResult().originalArgs();
+            boolean isText = TextCommand.textIndex(words).equals(Optional.of(words.size()));
+            String option =
+                    "(?s)--help|--version|-[hV]" + (isText ? "|--[a-z-]+=.*" + (rest.size() == 1 ? "|--" : "") : "");
+            if (words.size() > 1
+                    && !rest.isEmpty()
+                    && rest.peek().matches(option)
+                    && !all.subList(0, all.size() - rest.size()).contains("--")) {
+                throw new ParameterException(
+                        command.commandLine(),
+                        SafeText.of(rest.peek())
+                                + " could be an option or an argument: put options before the command, and -- before such text");
+            }
+        }
     }
 
     /** Lists the verbs at the end of the help. */

@@ -1,7 +1,6 @@
 package org.kingcobra.cli.client;
 
 import com.google.common.base.Joiner;
-import com.google.common.primitives.Ints;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,7 +26,6 @@ import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Enroll;
-import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Leave;
 import org.kingcobra.court.CourtCommands.Lift;
 import org.kingcobra.court.CourtCommands.LookUpCase;
@@ -52,12 +50,6 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
 
     Plan command(Verb verb, List<String> words) {
         return switch (verb) {
-            case JOIN ->
-                new Plan(
-                        new Join(
-                                words.get(0),
-                                words.stream().skip(1).findFirst().map(bond -> Interpreter.number("a bond", bond, 0))),
-                        "joined=" + SafeText.json(words.get(0)));
             case LEAVE -> new Plan(new Leave(), "");
             case ACCEPT -> new Plan(new AcceptGoods(names.request(words.get(0))), "accepted=" + words.get(0));
             case DISPUTE -> new Plan(new Dispute(names.request(words.get(0))), "");
@@ -77,7 +69,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
     }
 
     private Plan cite(List<String> words) {
-        int rating = Ints.saturatedCast(Interpreter.number("a rating", words.get(1), -Cite.RATING_MAX));
+        int rating = Interpreter.smallNumber("a rating", words.get(1), -Cite.RATING_MAX);
         return new Plan(new Cite(names.key(words.get(0)), rating), "cited=" + words.get(0) + " rating=" + rating);
     }
 

@@ -6,7 +6,6 @@ import static org.kingcobra.cli.client.Interpreter.value;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
-import com.google.common.primitives.Ints;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +44,7 @@ record FusionVerbs(Client fusion, AddressBook names) {
 
     Plan channel(List<String> words) {
         List<Sensor> sensors = words.stream().skip(5).flatMap(this::sensors).toList();
-        int tau = Ints.saturatedCast(number("tau", words.get(4), 0));
+        int tau = Interpreter.smallNumber("tau", words.get(4), 0);
         ChannelRules rules = ChannelRules.periodic(
                 new ChannelRules.Unit(words.get(1), SCALE),
                 period(words.get(2)),
@@ -71,15 +70,15 @@ record FusionVerbs(Client fusion, AddressBook names) {
 
     Plan reading(List<String> words) {
         SensorValue value = SensorValue.of(words.get(1), decimal(words.get(2)));
-        return new Plan(new SubmitValues(words.get(0), List.of(value)), "sensor=" + value.sensor());
+        return new Plan(new SubmitValues(words.get(0), List.of(value)), "sensor=" + Interpreter.word(value.sensor()));
     }
 
     Plan exclude(List<String> words) {
-        return new Plan(new ExcludeSensor(words.get(0), words.get(1)), "excluded=" + SafeText.line(words.get(1)));
+        return new Plan(new ExcludeSensor(words.get(0), words.get(1)), "excluded=" + Interpreter.word(words.get(1)));
     }
 
     Plan include(List<String> words) {
-        return new Plan(new IncludeSensor(words.get(0), words.get(1)), "included=" + SafeText.line(words.get(1)));
+        return new Plan(new IncludeSensor(words.get(0), words.get(1)), "included=" + Interpreter.word(words.get(1)));
     }
 
     Plan halfWidth(List<String> words) {
@@ -121,7 +120,9 @@ record FusionVerbs(Client fusion, AddressBook names) {
     }
 
     private static String named(List<Integer> sensors, FusionConfig config) {
-        return sensors.stream().map(one -> config.sensor(one).name()).collect(Collectors.joining(","));
+        return sensors.stream()
+                .map(one -> Interpreter.word(config.sensor(one).name()))
+                .collect(Collectors.joining(","));
     }
 
     private static BigDecimal decimal(String text) {

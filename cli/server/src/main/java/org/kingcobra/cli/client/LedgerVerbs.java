@@ -1,6 +1,7 @@
 package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static org.kingcobra.cli.client.Interpreter.ask;
 import static org.kingcobra.cli.client.Interpreter.number;
 import static org.kingcobra.cli.client.Interpreter.value;
 
@@ -45,6 +46,7 @@ import org.kingcobra.mac.LedgerQueries.ListAssets;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Supply;
@@ -55,8 +57,9 @@ import org.kingcobra.mac.Trail;
  *
  * @param asset the asset that the line names; empty for the first
  */
-record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
+record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optional<String> asset) {
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+    private static final Pattern START = Pattern.compile("\\d{1,19}$|" + DATE);
 
     Plan plan(Verb verb, List<String> words) {
         return switch (verb) {
@@ -87,6 +90,15 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
         return new Plan(command, text + field(asset.orElse(Asset.FIRST)));
     }
 
+    /** Ends the answer with the amount in the asset's decimals. The plan has named any asset but the first. */
+    private Plan moving(long amount, Command<?> command, String text) {
+        String name = asset.orElse(Asset.FIRST);
+        String display = assets.find(name)
+                .map(known -> AssetLookup.display(known, amount))
+                .orElse("");
+        return command(command, text).endingWith(_ -> (name.equals(Asset.FIRST) ? " asset=" + name : "") + display);
+    }
+
     private static String field(String asset) {
         return asset.equals(Asset.FIRST) ? "" : " asset=" + SafeText.line(asset);
     }
@@ -96,7 +108,8 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
         ClientId receiver = names.key(words.get(1));
         long value = words.size() > 2 ? number("a coin value", words.get(2), 1) : 1;
         checkArgument(amount % value == 0, "expected an amount that is a multiple of %s, got %s", value, amount);
-        return command(
+        return moving(
+                amount,
                 words.size() > 2
                         ? named(new Mint(value, Ints.saturatedCast(amount / value), receiver))
                         : named(new MintAmount(amount, receiver)),
@@ -116,20 +129,31 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
         Money.Pay pay = new Money.Pay(
                 names.key(words.get(1)),
                 number("an amount", words.get(0), 1),
-                words.stream().skip(2).findFirst());
-        return command(named(pay), "sent=" + pay.amount() + " to=" + names.name(pay.to()));
+                words.stream().skip(2).filter(text -> !text.isEmpty()).findFirst());
+        pay.reference().filter(_ -> asset.isEmpty()).ifPresent(assets::checkNamesNone);
+        return moving(pay.amount(), named(pay), "sent=" + pay.amount() + " to=" + names.name(pay.to()));
     }
 
     private String balance(List<String> words) {
         if (words.size() == 2) {
             return balanceAt(names.key(words.get(0)), words.get(1));
-        } else if (words.size() == 1 && DATE.matcher(words.get(0)).lookingAt()) {
+        } else if (words.size() == 1 && isNoAccount(words.get(0), DATE)) {
             return balanceAt(client.id(), words.get(0));
         }
         ClientId account = words.isEmpty() ? client.id() : names.key(words.get(0));
         Balance balance =
                 value(client.submit(named(new BalancesOf(List.of(account))))).get(0);
         return balance.value() + (balance.isFrozen() ? " frozen" : "");
+    }
+
+    /** Whether a word in the place of WHO has the form of the next argument. A word that can be both is refused. */
+    private boolean isNoAccount(String word, Pattern next) {
+        boolean hasForm = next.matcher(word).lookingAt();
+        checkArgument(
+                !hasForm || !names.keys().containsKey(word),
+                "%s is a name, and could also be a time or a payment: give both WHO and that argument, such as 0 for a whole statement",
+                word);
+        return hasForm;
     }
 
     private String balanceAt(ClientId account, String time) {
@@ -149,9 +173,8 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
 
     private Plan statement(List<String> words) {
         boolean namesAccount = words.size() == 3
-                || (!words.isEmpty()
-                        && Longs.tryParse(words.get(0)) == null
-                        && !DATE.matcher(words.get(0)).lookingAt());
+                || (words.size() == 2 && Longs.tryParse(words.get(1)) != null)
+                || (!words.isEmpty() && !isNoAccount(words.get(0), START));
         ClientId account = namesAccount ? names.key(words.get(0)) : client.id();
         List<String> period = words.subList(namesAccount ? 1 : 0, words.size());
         String start = period.isEmpty() ? "0" : period.get(0);
@@ -160,6 +183,10 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
                 ? new StatementOf(account, 0, Optional.of(time(start)), end)
                 : new StatementOf(account, number("a payment", start, 0), Optional.empty(), end);
         LedgerQueries.Statement page = value(client.submit(named(query)));
+        checkArgument(
+                query.after() == 0 || !page.lines().isEmpty() || mayBeAPayment(query, page.lineCount(), namesAccount),
+                "%s is no payment of the account: expected a payment's number, a day such as 2030-12-31, or a name in the key folder",
+                start);
         StringBuilder text = new StringBuilder();
         String more = "";
         for (LedgerQueries.StatementLine line : page.lines()) {
@@ -177,6 +204,18 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
                 + (page.hasGap()
                         ? " gap=\"some payments of this period have left the ledger's state, or a recovery may have lost them\""
                         : ""));
+    }
+
+    /** A mistyped name or day would give an empty statement. A payment is also unknown once it has left the ledger's state. */
+    private boolean mayBeAPayment(StatementOf query, long lines, boolean namesAccount) {
+        if (!ask(client.submit(new LedgerQueries.PaymentOf(query.after()).in(Asset.ANY)))
+                .is(LedgerStatus.PAYMENT_UNKNOWN)) {
+            return namesAccount || lines > 0;
+        }
+        return lines > 0
+                && value(client.submit(named(new StatementOf(query.account(), 0, Optional.empty(), Optional.empty()))))
+                        .lines()
+                        .isEmpty();
     }
 
     private Plan holds(List<String> words) {
@@ -249,8 +288,8 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
                 AssetBalance::asset,
                 each -> "value=" + each.balance().value() + " escrowed="
                         + each.balance().escrowed() + " frozen="
-                        + each.balance().isFrozen() + " display="
-                        + SafeText.json(each.asset().format(each.balance().value())));
+                        + each.balance().isFrozen()
+                        + AssetLookup.display(each.asset(), each.balance().value()));
     }
 
     private Plan assets(Optional<String> after) {
@@ -280,7 +319,7 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
     }
 
     private Plan burn(long amount) {
-        return command(named(new Money.Burn(amount)), "burnt=" + amount);
+        return moving(amount, named(new Money.Burn(amount)), "burnt=" + amount);
     }
 
     private Plan freeze(ClientId account, boolean isFrozen) {
@@ -289,7 +328,7 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
     }
 
     private Plan grant(String text, boolean isGranted) {
-        int tag = Ints.saturatedCast(number("a service's tag", text, 1));
+        int tag = Interpreter.smallNumber("a service's tag", text, 1);
         return command(named(new Money.Grant(tag, isGranted)), (isGranted ? "granted=" : "revoked=") + tag);
     }
 
@@ -297,7 +336,7 @@ record LedgerVerbs(Client client, AddressBook names, Optional<String> asset) {
         DefineAsset define = new DefineAsset(
                 words.get(0),
                 names.key(words.get(1)),
-                words.stream().skip(2).findFirst().map(text -> Ints.saturatedCast(number("decimals", text, 0))),
+                words.stream().skip(2).findFirst().map(text -> Interpreter.smallNumber("decimals", text, 0)),
                 words.stream().skip(3).findFirst().map(text -> number("a cap", text, 1)));
         return new Plan(define, "defined=" + define.name() + " issuer=" + names.name(define.issuer()));
     }

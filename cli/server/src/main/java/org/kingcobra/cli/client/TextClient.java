@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
@@ -76,8 +77,8 @@ final class TextClient {
     record Recorded(TextReply reply, ReceiptRecorder receipts) {}
 
     /** As {@link #execute}, and gathers the receipt of the call that decides the answer. */
-    Recorded executeWithReceipt(String command, Optional<String> id) {
-        Verb verb = Verb.of(command);
+    Recorded executeWithReceipt(TextCommand command, Optional<String> id) {
+        Verb verb = command.verb();
         ReceiptRecorder recorder = new ReceiptRecorder(client, verb.isQuery() || verb == Verb.CALL);
         return new Recorded(new TextClient(recorder, identity, names, allowed).execute(command, id), recorder);
     }
@@ -94,29 +95,39 @@ final class TextClient {
         if (line.size() > LINE_BYTES_MAX || !line.isValidUtf8()) {
             return ReplyLine.error("at most " + LINE_BYTES_MAX + " bytes of UTF-8");
         }
-        String[] parts = line.toStringUtf8().strip().split("[ \t]", 2);
-        String id = parts[0].startsWith(REQUEST) ? parts[0].substring(REQUEST.length()) : "";
+        List<String> parts = TextCommand.WORDS.limit(2).splitToList(line.toStringUtf8());
+        String id = !parts.isEmpty() && parts.get(0).startsWith(REQUEST)
+                ? parts.get(0).substring(REQUEST.length())
+                : "";
         if (!ExecuteOnce.isId(id)) {
             return ReplyLine.error("REQUEST:<id> COMMAND, with an id of 1 to 128 printable ASCII characters");
         }
+        String command = parts.size() == 2 ? parts.get(1) : "";
         TextReply reply =
-                execute(parts.length == 2 ? parts[1] : "", Optional.of(id), firstSentMicros, /* isForOthers= */ true);
+                execute(() -> TextCommand.ofLine(command), Optional.of(id), firstSentMicros, /* isForOthers= */ true);
         return new ReplyLine("REPLY:" + id + " " + reply, reply.kind());
     }
 
     /** Executes a command, at most once if it has an id. A query ignores its id. */
-    TextReply execute(String command, Optional<String> id) {
-        return execute(command, id, 0, /* isForOthers= */ false);
+    TextReply execute(TextCommand command, Optional<String> id) {
+        return execute(() -> command, id, 0, /* isForOthers= */ false);
     }
 
-    private TextReply execute(String command, Optional<String> id, long firstSentMicros, boolean isForOthers) {
+    /** The same for a line. */
+    TextReply execute(String line, Optional<String> id) {
+        return execute(() -> TextCommand.ofLine(line), id, 0, /* isForOthers= */ false);
+    }
+
+    private TextReply execute(
+            Supplier<TextCommand> parser, Optional<String> id, long firstSentMicros, boolean isForOthers) {
         try {
-            Verb verb = Verb.of(command);
+            TextCommand command = parser.get();
+            Verb verb = command.verb();
             if (!allowed.contains(verb)) {
                 return new TextReply(Kind.INVALID, "this gateway allows only " + Verb.words(allowed));
-            }
-            List<String> arguments = verb.arguments(command);
-            if (isForOthers && (verb == Verb.CALL || verb == Verb.QUERY) && mayManageKeys(arguments.get(0))) {
+            } else if (isForOthers
+                    && (verb == Verb.CALL || verb == Verb.QUERY)
+                    && mayManageKeys(command.arguments().get(0))) {
                 return new TextReply(Kind.INVALID, "a gateway does not sign this request: send it with your own key");
             } else if (isForOthers && (verb == Verb.CALL || verb.isQuery()) && HttpApi.signsAsAuthority(client)) {
                 return new TextReply(
@@ -124,7 +135,7 @@ final class TextClient {
             }
             Optional<RequestId> key =
                     id.filter(given -> !verb.isQuery()).map(given -> new RequestId(given, firstSentMicros));
-            return run(verb, arguments, verb.asset(command), key);
+            return run(command, key);
         } catch (IllegalArgumentException e) {
             return new TextReply(Kind.INVALID, SafeText.line(String.valueOf(e.getMessage())));
         } catch (ClientException | CompletionException e) {
@@ -158,10 +169,11 @@ final class TextClient {
         }
     }
 
-    private TextReply run(Verb verb, List<String> arguments, Optional<String> asset, Optional<RequestId> id) {
+    private TextReply run(TextCommand command, Optional<RequestId> id) {
+        Verb verb = command.verb();
         Interpreter.Plan plan;
         try {
-            plan = interpreter.plan(verb, arguments, asset);
+            plan = interpreter.plan(command);
         } catch (Interpreter.RefusedException e) {
             String reason = String.valueOf(e.getMessage());
             if (id.isEmpty() || e.isOfTheLibrary()) {
@@ -175,32 +187,34 @@ final class TextClient {
         }
         if (id.isEmpty()) {
             Reply reply = untyped(client).execute(plan.service(), plan.payload());
-            return describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
+            return describe(verb, plan, Explain.withReason(client, plan.service(), plan.payload(), reply));
         } else if (verb == Verb.SEND || verb == Verb.REQUEST || verb == Verb.REQUEST_FROM || verb == Verb.DISPUTE) {
             // Without a note this is the command that Java and HTTP send, so any of them can repeat it.
             ExecuteOnce attempt = id.get().attempt(plan, "");
-            return describe(verb, plan.text(), new Attempted(attempt, RequestIds.execute(client, attempt)));
+            return describe(verb, plan, new Attempted(attempt, RequestIds.execute(client, attempt)));
         } else {
-            String intent = intentOf(verb, arguments, asset);
+            String intent = intentOf(command);
             Attempted ran = RequestIds.executeOrRepeat(client, id.get().attempt(plan, intent + plan.text()), intent);
 
-            return describe(verb, ran.command().note().substring(intent.length()), ran);
+            String text = ran.command().note().substring(intent.length());
+            return describe(verb, new Interpreter.Plan(plan.service(), plan.payload(), text, plan.ending()), ran);
         }
     }
 
     /** Tells the lines of one key apart. The note of a command is this, and then the text of its plan. */
-    private static String intentOf(Verb verb, List<String> arguments, Optional<String> asset) {
+    private static String intentOf(TextCommand command) {
         Digest line = Digest.of(ByteString.copyFromUtf8(
-                asset.map(name -> "in " + name + " ").orElse("") + verb.word() + " " + String.join(" ", arguments)));
+                command.asset().map(name -> "in " + name + " ").orElse("")
+                        + command.verb().word() + " " + String.join(" ", command.arguments())));
         return line.toString().substring(0, 16) + " ";
     }
 
-    private TextReply describe(Verb verb, String planned, Attempted ran) {
+    private TextReply describe(Verb verb, Interpreter.Plan planned, Attempted ran) {
         Outcome outcome = ran.outcome();
         Reply reply = outcome.reply();
         if (outcome.isFinal() || reply.proposal().isPresent()) {
             return reply.is(IdempotencyStatus.ID_WITHDRAWN)
-                    ? new TextReply(Kind.REFUSED, planned)
+                    ? new TextReply(Kind.REFUSED, planned.text())
                     : describe(verb, planned, reply);
         } else if (reply.is(IdempotencyStatus.ID_TOO_OLD)) {
             return new TextReply(Kind.FORGOTTEN, "this id has expired: check whether the command took effect");
@@ -215,7 +229,7 @@ final class TextClient {
                 reply.is(CoreStatus.MALFORMED_COMMAND) ? Kind.INVALID : Kind.NOT_YET, Interpreter.reason(explained));
     }
 
-    private TextReply describe(Verb verb, String planned, Reply reply) {
+    private TextReply describe(Verb verb, Interpreter.Plan planned, Reply reply) {
         Optional<FusionStatus> notCounted = verb == Verb.READING ? FusionVerbs.notCounted(reply) : Optional.empty();
         if (notCounted.isPresent()) {
             return new TextReply(Kind.FAILED, notCounted.get().name());
@@ -223,7 +237,10 @@ final class TextClient {
             return new TextReply(Kind.PENDING, SafeText.line(reply.explanation()));
         }
         return reply.isDone()
-                ? new TextReply(Kind.OK, interpreter.answer(verb, planned, reply))
+                ? new TextReply(
+                        Kind.OK,
+                        interpreter.answer(verb, planned.text(), reply)
+                                + planned.ending().apply(reply))
                 : new TextReply(reply.effective() ? Kind.FAILED : Kind.REFUSED, Interpreter.reason(reply));
     }
 }

@@ -22,9 +22,9 @@ record TextReply(Kind kind, String text) {
         FORGOTTEN
     }
 
-    /** Formats the reply as one line. */
+    /** Formats the reply as one line. In an answer, a semicolon occurs only within JSON strings, and must not end a row. */
     @Override
     public String toString() {
-        return kind + " " + text.replace("\n", "; ");
+        return kind + " " + (kind == Kind.OK ? text.replace(";", "\\u003b") : text).replace("\n", "; ");
     }
 }

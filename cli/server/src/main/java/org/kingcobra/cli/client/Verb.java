@@ -1,23 +1,16 @@
 package org.kingcobra.cli.client;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
-import org.kingcobra.bft.internal.text.SafeText;
 
 /**
- * The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. The words {@code in ASSET} before
- * a verb of the ledger name its asset.
+ * The commands of the text language.  {@link TextCommand} reads them.
  */
 enum Verb {
     MINT("AMOUNT TO [COIN_VALUE]", "create money, by default as one coin"),
@@ -72,11 +65,6 @@ enum Verb {
     EXECUTE("TEXT", "send a command to your own StateMachine"),
     READ("TEXT", "send a query to your own StateMachine");
 
-    private static final Splitter WORDS =
-            Splitter.on(CharMatcher.anyOf(" \t")).omitEmptyStrings().trimResults();
-
-    static final String IN = "in";
-
     private final String arguments;
     private final String purpose;
 
@@ -85,38 +73,13 @@ enum Verb {
         this.purpose = purpose;
     }
 
-    /** The verb that begins a line. Throws {@link IllegalArgumentException} if none does. */
-    static Verb of(String line) {
-        String word = WORDS.splitToStream(withoutAsset(line)).findFirst().orElse("");
-        return Arrays.stream(values())
-                .filter(verb -> verb.word().equals(word))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "expected one of " + words(List.of(values())) + ", got " + SafeText.of(word)));
+    static Optional<Verb> named(String word) {
+        return Arrays.stream(values()).filter(verb -> verb.word().equals(word)).findFirst();
     }
 
-    private static String withoutAsset(String line) {
-        List<String> parts = WORDS.limit(3).splitToList(line);
-        if (parts.isEmpty() || !parts.get(0).equals(IN)) {
-            return line;
-        }
-        checkArgument(parts.size() == 3, "expected in ASSET COMMAND");
-        return parts.get(2);
-    }
-
-    /** The asset that a line names. Throws {@link IllegalArgumentException} if this verb takes none. */
-    Optional<String> asset(String line) {
-        if (withoutAsset(line).equals(line)) {
-            return Optional.empty();
-        }
-        Set<Verb> ofOneAsset =
-                EnumSet.of(MINT, SEND, STATEMENT, HOLDS, BALANCE, SUPPLY, BURN, FREEZE, UNFREEZE, GRANT, REVOKE_GRANT);
-        checkArgument(
-                ofOneAsset.contains(this),
-                "%s takes no asset: after in ASSET, expected one of %s",
-                word(),
-                words(ofOneAsset));
-        return Optional.of(WORDS.splitToList(line).get(1));
+    /** The names of the arguments. Optional ones are in brackets. */
+    List<String> arguments() {
+        return Splitter.on(' ').omitEmptyStrings().splitToList(arguments);
     }
 
     static String words(Collection<Verb> verbs) {
@@ -136,39 +99,10 @@ enum Verb {
     }
 
     boolean isQuery() {
-        return EnumSet.of(
-                        STATEMENT,
-                        HOLDS,
-                        BALANCE,
-                        TRAIL,
-                        BALANCES,
-                        SUPPLY,
-                        ASSETS,
-                        OFFERS,
-                        SHOW,
-                        MEMBERS,
-                        CANDIDATES,
-                        TREE,
-                        CASES,
-                        VERDICTS,
-                        FUSE,
-                        QUERY,
-                        DESCRIBE,
-                        READ)
-                .contains(this);
-    }
-
-    /** The words after the verb. Throws {@link IllegalArgumentException} if they are too few or too many. */
-    List<String> arguments(String line) {
-        int named = WORDS.splitToList(arguments).size();
-        List<String> words = (arguments.contains("TEXT") || arguments.endsWith("[JSON]")
-                        ? WORDS.limit(1 + named)
-                        : WORDS)
-                .splitToList(withoutAsset(line));
-        int given = words.size() - 1;
-        int required = named - CharMatcher.is('[').countIn(arguments);
-        boolean fits = given >= required && (given <= named || arguments.endsWith("..."));
-        checkArgument(fits, "expected %s %s", word(), arguments);
-        return words.subList(1, words.size());
+        return switch (this) {
+            case STATEMENT, HOLDS, BALANCE, TRAIL, BALANCES, SUPPLY, ASSETS, OFFERS, SHOW -> true;
+            case MEMBERS, CANDIDATES, TREE, CASES, VERDICTS, FUSE, QUERY, DESCRIBE, READ -> true;
+            default -> false;
+        };
     }
 }

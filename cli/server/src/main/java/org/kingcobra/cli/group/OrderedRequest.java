@@ -2,11 +2,11 @@ package org.kingcobra.cli.group;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Multimaps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.cli.JsonOutput;
 
 /**
  * A request in a certified batch, as far as it can be read without its service. The group may have refused it, or may have
@@ -107,9 +108,7 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
     }
 
     public String json(long batch) {
-        return "{\"batch\":" + batch + ",\"key\":\"" + caller + "\",\"type\":"
-                + SafeText.json(type) + ",\"base64\":\""
-                + Base64.getEncoder().encodeToString(body.toByteArray()) + "\"}";
+        return JsonOutput.of(ImmutableMap.of("batch", batch, "key", caller, "type", type, "base64", body));
     }
 
     /** A command of the core; one without a case for any other request. */

@@ -25,10 +25,13 @@ import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.cli.JsonOutput.Inline;
+import org.kingcobra.cli.JsonOutput.Raw;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.group.OrderedRequest;
 import org.kingcobra.cli.history.ListedLine.ShownCall;
@@ -74,21 +77,24 @@ public final class CallDecoder {
         }
 
         @Override
-        public String jsonFields() {
-            return jsonFields(/* knowsClient= */ true);
+        public ListedLine.CauseJson json() {
+            return json(Optional.of(call.signed().caller().client()));
         }
 
         /** A receipt holds only the key, and not its client. */
-        String jsonFields(boolean knowsClient) {
-            return "\"batch\":" + call.batch() + ",\"time\":\"" + call.time() + "\",\"caller\":"
-                    + (knowsClient ? SafeText.json(call.caller()) : NULL) + ",\"key\":\""
-                    + call.key().toHex() + "\",\"party\":"
-                    + call.signed().caller().party().map(SafeText::json).orElse(NULL)
-                    + ",\"kind\":\"" + kind() + "\"," + jsonOf(type, request, call.reply(), answer)
-                    + ",\"requestId\":"
-                    + call.requestId().map(SafeText::json).orElse(NULL)
-                    + ",\"isRepeat\":" + call.isRepeat() + ",\"proposal\":"
-                    + (call.proposal() == 0 ? NULL : Long.toString(call.proposal()));
+        ListedLine.CauseJson json(Optional<ClientId> client) {
+            return new ListedLine.CauseJson(
+                    call.batch(),
+                    call.time(),
+                    client,
+                    Optional.of(call.key()),
+                    call.signed().caller().party(),
+                    kind(),
+                    null,
+                    jsonOf(type, request, call.reply(), answer),
+                    call.requestId(),
+                    call.isRepeat(),
+                    Optional.of(call.proposal()).filter(number -> number != 0));
         }
     }
 
@@ -251,9 +257,9 @@ public final class CallDecoder {
     }
 
     /** The members of a JSON object that commands, runs and nested calls have in common. */
-    static String jsonOf(String type, String request, Reply reply, String answer) {
-        return "\"type\":" + SafeText.json(type) + ",\"request\":" + request + ",\"status\":"
-                + SafeText.json(reply.statusName()) + ",\"answer\":" + answer;
+    static Inline jsonOf(String type, String request, Reply reply, String answer) {
+        record Json(String type, Raw request, String status, Raw answer) {}
+        return new Inline(new Json(type, new Raw(request), reply.statusName(), new Raw(answer)));
     }
 
     private static String inWords(ByteString change) {
@@ -270,21 +276,18 @@ public final class CallDecoder {
 
     /** A service's refusal carries its own name, which the status shows already. */
     static String explanation(Reply reply) {
-        if (reply.isDone() || !reply.result().isValidUtf8()) {
+        if (reply.isDone()
+                || reply.result().isEmpty()
+                || SafeText.forDisplay(reply.result()).isEmpty()) {
             return bytes(reply.result());
         }
-        return reply.text().equals(reply.statusName())
-                ? NULL
-                : bytes(ByteString.copyFromUtf8(Statuses.render(reply.text())));
+        return reply.text().equals(reply.statusName()) ? NULL : SafeText.json(Statuses.render(reply.text()));
     }
 
     /** Bytes without a type, as JSON. */
     public static String bytes(ByteString bytes) {
-        if (bytes.isEmpty()) {
-            return NULL;
-        }
-        return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8())
-                ? SafeText.json(bytes)
-                : JsonDecoder.undecoded(bytes);
+        return bytes.isEmpty()
+                ? NULL
+                : SafeText.forDisplay(bytes).map(SafeText::json).orElseGet(() -> JsonDecoder.undecoded(bytes));
     }
 }

@@ -1,14 +1,21 @@
 package org.kingcobra.cli.history;
 
+import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.untyped.DueWork;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.JsonOutput.Inline;
+import org.kingcobra.cli.JsonOutput.Raw;
 import org.kingcobra.cli.group.OrderedRequest;
 
 /** A command or a run of due work, with the nested calls and events that it has caused. */
@@ -24,9 +31,21 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
 
         String text();
 
-        /** The members of a JSON object, without its braces. */
-        String jsonFields();
+        CauseJson json();
     }
+
+    record CauseJson(
+            long batch,
+            Instant time,
+            Optional<ClientId> caller,
+            Optional<ClientId> key,
+            Optional<String> party,
+            String kind,
+            @Nullable String service,
+            Inline call,
+            Optional<String> requestId,
+            boolean isRepeat,
+            Optional<Long> proposal) {}
 
     /** @param request the JSON of the timer's record, or of the expired key */
     record ShownRun(long batch, ServiceEffect.Run run, Requester owner, String kind, String type, String request)
@@ -48,14 +67,20 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
         }
 
         @Override
-        public String jsonFields() {
-            return "\"batch\":" + batch + ",\"time\":\"" + time() + "\",\"caller\":"
-                    + (hasClient() ? SafeText.json(run.client().toHex()) : CallDecoder.NULL)
-                    + ",\"key\":null,\"party\":"
-                    + owner.party().map(SafeText::json).orElse(CallDecoder.NULL) + ",\"kind\":\"" + kind
-                    + "\",\"service\":" + SafeText.json(run.service()) + ","
-                    + CallDecoder.jsonOf(type, request, run.reply(), CallDecoder.explanation(run.reply()))
-                    + ",\"requestId\":null,\"isRepeat\":false,\"proposal\":null";
+        public CauseJson json() {
+            Inline call = CallDecoder.jsonOf(type, request, run.reply(), CallDecoder.explanation(run.reply()));
+            return new CauseJson(
+                    batch,
+                    time(),
+                    Optional.of(run.client()).filter(_ -> hasClient()),
+                    Optional.empty(),
+                    owner.party(),
+                    kind,
+                    run.service(),
+                    call,
+                    Optional.empty(),
+                    false,
+                    Optional.empty());
         }
     }
 
@@ -65,7 +90,7 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
 
         String text(String indent);
 
-        String json();
+        Record json();
 
         /** This effect, and all within it. */
         Stream<ShownEffect> flattened();
@@ -80,10 +105,10 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
         }
 
         @Override
-        public String json() {
-            return "{\"kind\":\"event\",\"service\":" + SafeText.json(service) + ",\"type\":" + SafeText.json(type)
-                    + ",\"subject\":" + (subject.isEmpty() ? CallDecoder.NULL : SafeText.json(subject))
-                    + ",\"event\":" + event + "}";
+        public Record json() {
+            record Json(String kind, String service, String type, Optional<String> subject, Raw event) {}
+            return new Json(
+                    "event", service, type, Optional.of(subject).filter(text -> !text.isEmpty()), new Raw(event));
         }
 
         @Override
@@ -101,9 +126,13 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
         }
 
         @Override
-        public String json() {
-            return "{\"kind\":\"call\",\"service\":" + SafeText.json(call.service()) + ","
-                    + CallDecoder.jsonOf(type, request, call.reply(), answer) + jsonOf(effects) + "}";
+        public Record json() {
+            record Json(String kind, String service, Inline call, List<Record> effects) {}
+            return new Json(
+                    "call",
+                    call.service(),
+                    CallDecoder.jsonOf(type, request, call.reply(), answer),
+                    Lists.transform(effects, ShownEffect::json));
         }
 
         @Override
@@ -126,14 +155,12 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
     }
 
     String json() {
-        return "{" + cause.jsonFields() + jsonOf(effects) + ",\"omittedEffects\":" + omittedEffects + "}";
+        record Json(Inline cause, List<Record> effects, int omittedEffects) {}
+        return JsonOutput.of(
+                new Json(new Inline(cause.json()), Lists.transform(effects, ShownEffect::json), omittedEffects));
     }
 
     private static String textOf(List<ShownEffect> effects, String indent) {
         return effects.stream().map(each -> each.text(indent)).collect(Collectors.joining());
-    }
-
-    private static String jsonOf(List<ShownEffect> effects) {
-        return effects.stream().map(ShownEffect::json).collect(Collectors.joining(",", ",\"effects\":[", "]"));
     }
 }

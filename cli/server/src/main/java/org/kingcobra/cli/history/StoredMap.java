@@ -11,6 +11,8 @@ import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.JsonOutput.Raw;
 import org.kingcobra.cli.UsageException;
 
 /** The map or cell that {@code --map} prints. */
@@ -39,14 +41,17 @@ record StoredMap(String service, Declaration declaration) {
                     + ": choose a later --to-batch.";
         }
         DeclaredJson json = new DeclaredJson(service, declaration);
+        record Json(long batch, Raw key, Raw value) {}
         long[] printed = {0};
         StateEntry.allOf(active)
                 .filter(entry -> entry.collection().equals(declaration.name()))
                 .map(json::of)
                 .forEach(parts -> {
-                    out.print("{\"batch\":" + state.sequence() + ",\"key\":"
-                            + (parts.size() == 1 ? CallDecoder.NULL : parts.get(0)) + ",\"value\":"
-                            + parts.get(parts.size() - 1) + "}\n");
+                    out.print(JsonOutput.of(new Json(
+                                    state.sequence(),
+                                    new Raw(parts.size() == 1 ? CallDecoder.NULL : parts.getFirst()),
+                                    new Raw(parts.getLast())))
+                            + "\n");
                     printed[0]++;
                 });
         return "Entries in " + service + "." + declaration.name() + " after batch " + state.sequence() + ": "

@@ -145,8 +145,8 @@ class BrokerBridgeIT {
         BrokerBridge bridge = bridge(group.over(watched, EnumSet.allOf(Verb.class)), "requests");
         try (bridge) {
             Receiver replies = caller.openReceiver("requests.replies");
-            assertEquals("REPLY:1 OK minted=1 to=bob coins=1", next(replies));
-            assertEquals("REPLY:2 OK minted=1 to=bob coins=2", next(replies));
+            assertEquals("REPLY:1 OK minted=1 to=bob coins=1 asset=coin display=\"1 coin\"", next(replies));
+            assertEquals("REPLY:2 OK minted=1 to=bob coins=2 asset=coin display=\"1 coin\"", next(replies));
             assertEquals(List.of(60_000_000L, 0L), firstSentMicros);
         }
     }

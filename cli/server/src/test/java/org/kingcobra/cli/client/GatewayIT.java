@@ -274,7 +274,10 @@ class GatewayIT {
             };
             List<String> lines = List.of("REQUEST:a mint 1 bob", "REQUEST:b mint 1 bob", "REQUEST:c balance bob");
             assertEquals(
-                    List.of("REPLY:a OK minted=1 to=bob coins=1", "REPLY:b OK minted=1 to=bob coins=2", "REPLY:c OK 2"),
+                    List.of(
+                            "REPLY:a OK minted=1 to=bob coins=1 asset=coin display=\"1 coin\"",
+                            "REPLY:b OK minted=1 to=bob coins=2 asset=coin display=\"1 coin\"",
+                            "REPLY:c OK 2"),
                     throughQueue(group.over(unlucky, EnumSet.allOf(Verb.class)), named, "redelivery", lines));
             assertEquals(4, executions.get());
         }

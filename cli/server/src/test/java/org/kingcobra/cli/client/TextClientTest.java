@@ -83,7 +83,7 @@ class TextClientTest {
             TextClient alice = group.as("alice");
             var _ = group.as("authority").execute("mint 100 alice 100", Optional.empty());
             assertEquals(
-                    "OK sent=30 to=bob payment=2",
+                    "OK sent=30 to=bob payment=2 asset=coin display=\"30 coin\"",
                     alice.execute("send 30 bob invoice 17", Optional.of("i")).toString());
             assertEquals(
                     2,
@@ -107,9 +107,9 @@ class TextClientTest {
                 authority define-asset EUR gateway 2 => OK defined=EUR issuer=gateway
                 alice assets => OK asset=EUR issuer=gateway decimals=2 cap=none; asset=coin issuer=\\(vote\\) .*; assets=2
                 alice in EUR mint 950 alice => REFUSED NOT_THE_MINT.*
-                gateway#m in EUR mint 950 alice => OK minted=950 to=alice asset=EUR coins=1
+                gateway#m in EUR mint 950 alice => OK minted=950 to=alice asset=EUR coins=1 display="9.50 EUR"
                 gateway#m mint 950 alice => INVALID this id belongs to another command.*
-                alice in EUR send 50 bob in time => OK sent=50 to=bob asset=EUR payment=2
+                alice in EUR send 50 bob in time => OK sent=50 to=bob asset=EUR payment=2 display="0.50 EUR"
                 bob in EUR statement => OK line=1 .* amount=50 balance=50 reference="in time"; lines=1 balance=50
                 bob balance => OK 0
                 bob in USD balance => REFUSED ASSET_UNKNOWN.*
@@ -122,13 +122,59 @@ class TextClientTest {
                 alice balances => OK asset=EUR value=900 escrowed=0 frozen=true display="9.00 EUR"; assets=1
                 alice in EUR burn 100 => REFUSED ACCOUNT_FROZEN.*
                 gateway in EUR unfreeze alice => OK unfrozen=alice asset=EUR
-                alice in EUR burn 100 => OK burnt=100 asset=EUR payment=3
+                alice in EUR burn 100 => OK burnt=100 asset=EUR payment=3 display="1.00 EUR"
                 bob in EUR supply => OK minted=950 held=850 escrowed=0 retired=100
                 gateway in EUR grant 4 => OK granted=4 asset=EUR
                 authority replace-issuer EUR bob => OK asset=EUR issuer=bob
                 gateway in EUR revoke-grant 4 => REFUSED NOT_THE_MINT.*
                 bob in EUR revoke-grant 4 => OK revoked=4 asset=EUR
                 """);
+    }
+
+    @Test
+    void anAssetInThePlaceOfTheReferenceIsRefused() throws UsageException {
+        assertDialog("""
+                authority define-asset EUR gateway 2 => OK .*
+                authority mint 100 alice => OK .*
+                alice send 30 bob in EUR => INVALID the reference "in EUR" seems to name an asset: .*
+                alice#a send 30 bob eur => INVALID the reference .*
+                alice send 30 bob EUR invoice 17 => INVALID the reference .*
+                alice send 30 bob rent in eur => INVALID the reference .*
+                alice send 30 bob --asset=EUR => INVALID the reference .*
+                alice send 30 bob in EURO => INVALID the reference .*
+                bob balance => OK 0
+                alice#a in coin send 1 bob in EUR => OK sent=1 to=bob payment=2 asset=coin display="1 coin"
+                alice send 1 bob VAT paid in full => OK sent=1 .*
+                alice in USD send 1 bob => REFUSED ASSET_UNKNOWN.*
+                gateway in EUR grant 4294967300 => INVALID expected a service's tag of at most 2147483647
+                """);
+    }
+
+    @Test
+    void aNameCannotPassForFurtherFieldsOrRows() {
+        assertEquals("french", Interpreter.word("french"));
+        assertEquals(
+                "OK name=\"x price=1\\u003b y\"; z",
+                new TextReply(TextReply.Kind.OK, "name=" + Interpreter.word("x price=1; y") + "\nz").toString());
+    }
+
+    @Test
+    void aNumberThatIsNoPaymentOrAlsoANameGivesNoStatement() {
+        Identity bank = ServiceHarness.identity("bank");
+        Identity customer = ServiceHarness.identity("customer");
+        ServiceHarness harness = ServiceHarness.with(
+                Ledger.mount(LedgerConfiguration.defaults(bank.id(), 100).withRetention(Duration.ofDays(25))));
+        TextClient clerk = new TextClient(
+                harness.client(bank), bank, new AddressBook(Map.of("1001", customer.id())), EnumSet.allOf(Verb.class));
+        clerk.client().call(new MintAmount(77, customer.id()));
+        assertAnswer("INVALID 1001 is a name", clerk, "statement 1001");
+        assertAnswer("INVALID 1001 is a name", clerk, "statement 1001 2030-01-01");
+        assertAnswer("OK line=1 ", clerk, "statement 1001 0");
+        assertAnswer("OK lines=1 ", clerk, "statement 1001 1");
+        assertAnswer("INVALID 20200101 is no payment", clerk, "statement 1001 20200101");
+        assertAnswer("INVALID 1 is no payment", clerk, "statement 1");
+        harness.advance(Duration.ofDays(30));
+        assertAnswer("OK lines=1 ", clerk, "statement 1001 1");
     }
 
     @Test
@@ -234,9 +280,9 @@ class TextClientTest {
     void moneyAndMarket() throws UsageException {
         assertDialog("""
                 alice mint 5 alice => REFUSED NOT_THE_AUTHORITY
-                authority mint 100 alice 10 => OK minted=100 to=alice coins=1-10
+                authority mint 100 alice 10 => OK minted=100 to=alice coins=1-10 asset=coin display="100 coin"
                 authority mint 15 alice 10 => INVALID expected an amount that is a multiple of 10, got 15
-                alice send 30 bob => OK sent=30 to=bob payment=2
+                alice send 30 bob => OK sent=30 to=bob payment=2 asset=coin display="30 coin"
                 alice send -1 bob => INVALID expected an amount, .*
                 alice send 10 nobody => INVALID expected a key .*
                 alice send 10 => INVALID expected send AMOUNT TO [TEXT]
@@ -250,16 +296,16 @@ class TextClientTest {
                 bob join Bob => REFUSED INSUFFICIENT_FUNDS the command requires 100 of the asset coin, but the free coins are worth 30
                 authority mint 100 bob 100 => OK .*
                 authority mint 100 authority 100 => OK .*
-                bob join Bob => OK joined="Bob"
+                bob join Bob => OK joined="Bob" asset=coin display="100 coin"
                 authority join Mint => OK .*
                 bob offer 1 french 20 60 => OK offered=french price=20
                 authority offer 1 dear 30 60 => OK .*
                 alice offers 1 => OK provider=bob name=french price=20 seconds=60; provider=authority .*
                 alice request 1 10 hello => REFUSED NOT_OFFERED .*
-                alice#1 request 1 50 good  morning => OK request=alice/.* provider=bob price=20
-                alice#1 request 1 50 good  morning => OK request=$R provider=bob price=20
+                alice#1 request 1 50 good  morning => OK request=alice/.* provider=bob price=20 asset=coin display="20 coin"
+                alice#1 request 1 50 good  morning => OK request=$R provider=bob price=20 asset=coin display="20 coin"
                 bob show $R => OK state=OPEN provider=bob price=20 text="good  morning"
-                bob#1 reply $R bonjour => OK earned=20
+                bob#1 reply $R bonjour => OK earned=20 asset=coin display="20 coin"
                 alice balance bob => REFUSED NOT_A_READER .*
                 authority balance bob => OK 50
                 alice dispute $R => REFUSED NOT_DISPUTABLE the request has no open dispute window.*
@@ -290,7 +336,7 @@ class TextClientTest {
                 bob define 1 translation 3600 => OK defined=translation
                 bob offer 1 french 20 60 => OK .*
                 alice request 1 20 hello => OK .*
-                bob reply $R bonjour => OK in-escrow=20
+                bob reply $R bonjour => OK in-escrow=20 asset=coin display="20 coin"
                 alice accept $R => OK accepted=$R
                 alice request 1 20 hello => OK .*
                 bob reply $R hallo => OK .*
@@ -307,7 +353,7 @@ class TextClientTest {
                 bob join Bob 50 => REFUSED BOND_TOO_SMALL .*
                 bob join Bob 150 => OK .*
                 alice request-from authority 1 20 hello => REFUSED NOT_OFFERED
-                alice request-from bob 1 20 hello => OK request=alice/.* provider=bob price=20
+                alice request-from bob 1 20 hello => OK request=alice/.* provider=bob price=20 asset=coin display="20 coin"
                 bob reply $R bonjour => OK .*
                 alice members bob => OK member=bob .* bond=150 .* staked=40
                 alice dispute $R => OK case=2
@@ -386,12 +432,12 @@ class TextClientTest {
     void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
         assertDialog("""
                 alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3 of the asset coin, but the free coins are worth 0
-                authority#a mint 3 alice => OK minted=3 to=alice coins=1
-                authority#a mint  3 alice => OK minted=3 to=alice coins=1
+                authority#a mint 3 alice => OK minted=3 to=alice coins=1 asset=coin display="3 coin"
+                authority#a mint  3 alice => OK minted=3 to=alice coins=1 asset=coin display="3 coin"
                 authority#a mint 4 alice => INVALID this id belongs to another command.*
                 alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3 of the asset coin, but the free coins are worth 0
-                alice#b send 3 bob => OK sent=3 to=bob payment=2
-                alice#b send 3 bob => OK sent=3 to=bob payment=2
+                alice#b send 3 bob => OK sent=3 to=bob payment=2 asset=coin display="3 coin"
+                alice#b send 3 bob => OK sent=3 to=bob payment=2 asset=coin display="3 coin"
                 authority enroll bob => OK .*
                 bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
                 bob define 1 x => OK defined=x
@@ -400,8 +446,8 @@ class TextClientTest {
                 alice#b send 2 bob => INVALID this id belongs to another command.*
                 carol#a execute x => OK "1 x"
                 carol#a execute x => OK "1 x"
-                bob#e send 1 alice => OK sent=1 to=alice payment=3
-                bob#e send 1 alice => OK sent=1 to=alice payment=3
+                bob#e send 1 alice => OK sent=1 to=alice payment=3 asset=coin display="1 coin"
+                bob#e send 1 alice => OK sent=1 to=alice payment=3 asset=coin display="1 coin"
                 bob balance => OK 2
                 bob read x => REFUSED NOT_READABLE
                 """);

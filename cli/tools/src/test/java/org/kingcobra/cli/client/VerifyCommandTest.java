@@ -128,7 +128,7 @@ class VerifyCommandTest {
     private TextClient.Recorded run(String name, String command, Optional<String> id) {
         return new TextClient(
                         client(name), Identities.wellKnown(name), new AddressBook(NAMES), EnumSet.allOf(Verb.class))
-                .executeWithReceipt(command, id);
+                .executeWithReceipt(TextCommand.ofLine(command), id);
     }
 
     private ByteString receipt(String name, String command) {

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.text;
 
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** Makes untrusted text safe for a terminal: it shortens the text and escapes control characters. */
 public final class SafeText {
@@ -48,6 +49,18 @@ public final class SafeText {
             }
         });
         return quoted.append('"').toString();
+    }
+
+    /**
+     * The bytes as text, if they are UTF-8 without control characters other than tabs and line breaks. This is a guess, so it may
+     * only choose how to display bytes that have no type. The text still needs escaping.
+     */
+    public static Optional<String> forDisplay(ByteString bytes) {
+        return Optional.of(bytes)
+                .filter(ByteString::isValidUtf8)
+                .map(ByteString::toStringUtf8)
+                .filter(text ->
+                        text.chars().noneMatch(each -> Character.isISOControl(each) && "\t\n\r".indexOf(each) < 0));
     }
 
     /** Whether the text can be printed unchanged: it has no control character, line break or bidirectional mark. */
