@@ -1,12 +1,10 @@
 package org.kingcobra.cli.equilibrium;
 
 import com.google.common.collect.Lists;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -121,8 +119,11 @@ public final class EquilibriumCommand extends Subcommand {
     @Option(
             names = "--input",
             paramLabel = "FILE",
-            description = "a JSON file with one or more markets, or a CSV or Parquet table with one market")
+            description = "a .json file with one or more markets, or a CSV or Parquet table with one market")
     private @Nullable Path input;
+
+    @Option(names = "--input-is-json", description = "read --input as JSON whatever its name, as from a pipe")
+    private boolean isJsonInput;
 
     @ArgGroup(exclusive = false)
     private @Nullable RandomMarket random;
@@ -137,13 +138,13 @@ public final class EquilibriumCommand extends Subcommand {
             names = "--buyer-column",
             paramLabel = "NAME",
             description = "a table's column with the names of the buyers (default: buyer)")
-    private Optional<String> buyerColumn = Optional.empty();
+    private String buyerColumn = "buyer";
 
     @Option(
             names = "--budget-column",
             paramLabel = "NAME",
             description = "a table's column with the buyers' budgets (default: budget)")
-    private Optional<String> budgetColumn = Optional.empty();
+    private String budgetColumn = "budget";
 
     @Mixin
     private TableOptions tableOptions;
@@ -175,34 +176,32 @@ public final class EquilibriumCommand extends Subcommand {
                     "exactly one source is needed: give either --input FILE or --random N; try: kingcobra analyse help "
                             + "equilibrium");
         }
-        try (SourceFile file = SourceFile.open(input)) {
-            boolean isJson = file.name().endsWith(".json") || file.firstLine().startsWith("{");
-            return isJson ? readJson(file) : List.of(readTable(file));
-        } catch (IOException e) {
-            throw SourceFile.unreadable(input.toString(), e);
+        if (isJsonInput || input.toString().matches("(?is).*\\.json(\\.gz|\\.zst)?")) {
+            return readJson(input);
+        }
+        try (Table table = Table.open(input, tableOptions, buyerColumn, budgetColumn)) {
+            MarketTable market = new MarketTable(table, buyerColumn, budgetColumn);
+            warn("read as: " + market.description());
+            return List.of(market.read());
         }
     }
 
     private void checkNoTableOptions() throws UsageException {
-        if (buyerColumn.isPresent() || budgetColumn.isPresent() || !tableOptions.areDefault()) {
+        if (!buyerColumn.equals("buyer") || !budgetColumn.equals("budget") || !tableOptions.areDefault()) {
             throw new UsageException("--where and the other table options need a table: specify one with --input");
         }
     }
 
-    private NamedMarket readTable(SourceFile file) throws UsageException {
-        MarketTable table = new MarketTable(Table.of(file, tableOptions), buyerColumn, budgetColumn);
-        err().println("kingcobra: read as: " + SafeText.line(table.description()));
-        return table.read();
-    }
-
-    private List<NamedMarket> readJson(SourceFile file) throws UsageException {
+    private List<NamedMarket> readJson(Path path) throws UsageException {
         checkNoTableOptions();
         Set<String> ignored = new TreeSet<>();
-        List<NamedMarket> markets = MarketFile.read(file, ignored::add);
-        if (!ignored.isEmpty()) {
-            warn("ignored fields: " + String.join(", ", ignored));
+        try (SourceFile file = SourceFile.open(path)) {
+            List<NamedMarket> markets = MarketFile.read(file, ignored::add);
+            if (!ignored.isEmpty()) {
+                warn("ignored fields: " + String.join(", ", ignored));
+            }
+            return markets;
         }
-        return markets;
     }
 
     private Equilibrium<?> solve(NamedMarket named) {

@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.equilibrium.MarketFile.NamedMarket;
 import org.kingcobra.cli.table.NumberText;
+import org.kingcobra.cli.table.Spellings;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
 import org.kingcobra.mac.economy.price.FisherMarket;
@@ -38,11 +39,15 @@ final class MarketTable {
     private final Map<Integer, BigDecimal> supplies = new HashMap<>();
     private final List<Utility> utilities = new ArrayList<>();
 
-    /** Finds the columns; the user may have named those of buyers and budgets. */
-    MarketTable(Table table, Optional<String> buyerName, Optional<String> budgetName) throws UsageException {
+    private final Spellings buyerNames;
+    private final Spellings goodNames;
+
+    MarketTable(Table table, String buyerName, String budgetName) throws UsageException {
         this.table = table;
-        buyerColumn = table.column("--buyer-column", buyerName.orElse("buyer"));
-        budgetColumn = table.column("--budget-column", budgetName.orElse("budget"));
+        buyerNames = table.spellings();
+        goodNames = table.spellings();
+        buyerColumn = table.column("--buyer-column", buyerName);
+        budgetColumn = table.column("--budget-column", budgetName);
         goodColumn = table.find("good");
         supplyColumn = table.find("supply");
         Optional<Integer> utility = table.find("utility");
@@ -63,7 +68,7 @@ final class MarketTable {
     }
 
     /** How the table is read, in one line. */
-    String description() {
+    String description() throws UsageException {
         return "buyers in " + table.nameOf(buyerColumn)
                 + ", budgets in " + table.nameOf(budgetColumn)
                 + goodColumn
@@ -72,7 +77,7 @@ final class MarketTable {
                 + table.names(utilityColumns)
                 + supplyColumn
                         .map(column -> ", supplies in " + table.nameOf(column))
-                        .orElse("");
+                        .orElse("") + table.describeIgnored(used);
     }
 
     NamedMarket read() throws UsageException {
@@ -94,10 +99,10 @@ final class MarketTable {
         }
     }
 
-    private void take(TableRow row) {
-        String name = row.cell(buyerColumn);
+    private void take(TableRow row) throws UsageException {
+        String name = buyerNames.id(row.cell(buyerColumn), row);
         checkArgument(
-                !name.matches("(?i)|(grand )?total|sum"),
+                !TableRow.NO_LABEL.matcher(name).matches(),
                 "expected a buyer, got %s: --where leaves rows out",
                 SafeText.of(name));
         if (goodColumn.isEmpty() && name.equalsIgnoreCase("supply")) {
@@ -113,7 +118,7 @@ final class MarketTable {
         int buyer = index(buyers, name);
         keep(budgets, buyer, row.number(budgetColumn), "budget for each buyer");
         for (int i = 0; i < utilityColumns.size(); i++) {
-            int good = goodColumn.isPresent() ? index(goods, row.cell(goodColumn.get())) : i;
+            int good = goodColumn.isPresent() ? index(goods, goodNames.id(row.cell(goodColumn.get()), row)) : i;
             // a pivot table leaves the goods empty that a buyer does not want
             if (goodColumn.isPresent() || !NumberText.isMissing(row.cell(utilityColumns.get(i)))) {
                 utilities.add(new Utility(buyer, good, row.number(utilityColumns.get(i))));

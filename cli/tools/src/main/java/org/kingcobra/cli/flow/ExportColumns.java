@@ -30,6 +30,12 @@ final class ExportColumns {
         trace = allOrNone(header, TRACE);
     }
 
+    /** Whether the header is that of the hops, the edges or the payments. */
+    static boolean isExport(List<String> header) {
+        return header.containsAll(List.of("payer", "payee", "amount", "asset"))
+                && (header.containsAll(COUNT) || header.containsAll(List.of("number", "kind", "reference")));
+    }
+
     private static List<Integer> allOrNone(List<String> header, List<String> names) {
         boolean isExport = header.containsAll(List.of("payer", "payee", "amount"));
         return isExport && header.containsAll(names)

@@ -21,6 +21,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.flow.PaymentTable.Times;
 import org.kingcobra.cli.table.TimeText;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.economy.flow.FlowWindows;
@@ -181,9 +182,7 @@ public final class FlowCommand extends Subcommand {
     private MoneyFlowGraph<String> read(Optional<FlowWindows<String>> windows) throws UsageException {
         long first = from.map(FlowCommand::time).orElse(0L);
         long last = until.map(text -> Math.max(0, time(text)) - 1).orElse(Long.MAX_VALUE);
-        if (from.isPresent() || until.isPresent() || window.isPresent()) {
-            input.requireTimes();
-        }
+        input.times = from.isPresent() || until.isPresent() || window.isPresent() ? Times.REQUIRED : Times.IGNORED;
         checkArgument(first <= last, "the time range is empty: give --from before --until");
         MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
         List<String> bounds = Stream.concat(from.stream(), until.stream()).toList();

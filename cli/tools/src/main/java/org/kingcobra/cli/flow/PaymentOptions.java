@@ -3,8 +3,8 @@ package org.kingcobra.cli.flow;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.kingcobra.cli.table.TableOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,19 +17,19 @@ final class PaymentOptions {
             names = "--payer-column",
             paramLabel = "NAME",
             description = "a table's column of the payer (default: payer)")
-    Optional<String> payer = Optional.empty();
+    String payer = "payer";
 
     @Option(
             names = "--payee-column",
             paramLabel = "NAME",
             description = "a table's column of the payee (default: payee)")
-    Optional<String> payee = Optional.empty();
+    String payee = "payee";
 
     @Option(
             names = "--amount-column",
             paramLabel = "NAME",
             description = "a table's column of the amount (default: amount)")
-    Optional<String> amount = Optional.empty();
+    String amount = "amount";
 
     @Option(
             names = "--time-column",
@@ -48,7 +48,10 @@ final class PaymentOptions {
     TableOptions table = new TableOptions();
 
     boolean areDefault() {
-        return Stream.of(payer, payee, amount, time).allMatch(Optional::isEmpty) && decimals == 0 && table.areDefault();
+        return List.of(payer, payee, amount).equals(List.of("payer", "payee", "amount"))
+                && time.isEmpty()
+                && decimals == 0
+                && table.areDefault();
     }
 
     /** The unit of all results, such as 0.01. It is empty for whole amounts. */

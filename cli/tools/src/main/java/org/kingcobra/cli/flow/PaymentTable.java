@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Spellings;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.mac.Asset;
 
@@ -21,16 +22,29 @@ final class PaymentTable {
     private final List<Integer> used = new ArrayList<>();
     private long rows;
 
-    /** @param needsTimes whether a table without times is refused; otherwise its rows are numbered from 0 */
-    PaymentTable(Table table, PaymentOptions options, boolean needsTimes) throws UsageException {
+    /** What a command does with a column of times. Without one, the rows are numbered from 0. */
+    enum Times {
+        IGNORED,
+        OPTIONAL,
+        REQUIRED
+    }
+
+    PaymentTable(Table table, PaymentOptions options, Times use) throws UsageException {
         this.table = table;
         this.options = options;
-        payer = table.column("--payer-column", options.payer.orElse("payer"));
-        payee = table.column("--payee-column", options.payee.orElse("payee"));
-        amount = table.column("--amount-column", options.amount.orElse("amount"));
+        payer = table.column("--payer-column", options.payer);
+        payee = table.column("--payee-column", options.payee);
+        amount = table.column("--amount-column", options.amount);
         asset = table.find("asset");
-        Optional<Integer> time = table.timeColumn(options.time, needsTimes);
+        boolean isExport = ExportColumns.isExport(table.header());
+        Optional<Integer> time = use == Times.IGNORED && options.time.isEmpty() && !isExport
+                ? Optional.empty()
+                : table.timeColumn(options.time, use == Times.REQUIRED);
         exported = new ExportColumns(table.header());
+        if (options.decimals != 0 && isExport) {
+            throw new UsageException(
+                    "the table is an export, whose amounts are in the smallest unit already: remove --decimals");
+        }
         times = time.isPresent()
                 ? Optional.of(
                         exported.hasNumbersIn(table, time.get())
@@ -66,14 +80,15 @@ final class PaymentTable {
 
     /** Passes on each row that moves money. */
     void read(Consumer<PaymentRow> consumer) throws UsageException {
+        Spellings parties = table.spellings();
         table.forEachOrRefuse(used, row -> {
             long units = options.units(row.number(amount));
             if (units > 0) {
                 long time = times.isPresent() ? times.get().time(row) : rows++;
                 consumer.accept(new PaymentRow(
                         time,
-                        row.id(payer),
-                        row.id(payee),
+                        parties.id(row.id(payer), row),
+                        parties.id(row.id(payee), row),
                         units,
                         exported.payments(row),
                         asset.map(row::cell).orElse(Asset.FIRST),

@@ -19,7 +19,10 @@ record PaymentTimes(int column, boolean areDates) {
     static PaymentTimes of(Table table, int column) throws UsageException {
         return new PaymentTimes(
                 column,
-                table.firstValue(column).filter(FIRST_STEP.asMatchPredicate()).isEmpty());
+                table.header().get(column).matches("(?i).*date.*") // A spreadsheet's day numbers are no steps.
+                        || table.firstValue(column)
+                                .filter(FIRST_STEP.asMatchPredicate())
+                                .isEmpty());
     }
 
     /**

@@ -22,7 +22,7 @@ final class SideTables {
     /** The name of each party. */
     static Map<String, String> names(Path file) throws UsageException {
         Map<String, String> names = new HashMap<>();
-        try (Table table = Table.open(file, new TableOptions())) {
+        try (Table table = Table.open(file, new TableOptions(), "party", "name")) {
             List<Integer> columns = columns(table, "party", "name");
             table.forEachOrRefuse(
                     columns,
@@ -35,7 +35,7 @@ final class SideTables {
 
     static List<Exchange<String>> exchanges(Path file) throws UsageException {
         List<Exchange<String>> all = new ArrayList<>();
-        try (Table table = Table.open(file, new TableOptions())) {
+        try (Table table = Table.open(file, new TableOptions(), "from", "to", "given", "received")) {
             List<Integer> columns = columns(table, "from", "to", "given", "received");
             table.forEachOrRefuse(
                     columns,
@@ -50,7 +50,7 @@ final class SideTables {
 
     static List<PriceSeries> prices(Path file) throws UsageException {
         Map<String, TreeMap<Long, PriceSeries.Point>> goods = new LinkedHashMap<>();
-        try (Table table = Table.open(file, new TableOptions())) {
+        try (Table table = Table.open(file, new TableOptions(), "good", "period", "price")) {
             List<Integer> columns = columns(table, "good", "period", "price");
             PaymentTimes periods = PaymentTimes.of(table, columns.get(1));
             table.forEachOrRefuse(columns, row -> {
@@ -73,7 +73,7 @@ final class SideTables {
             columns.add(table.find(name)
                     .orElseThrow(() -> new UsageException(
                             "columns are missing: expected the columns " + Table.listed(List.of(names)) + " in "
-                                    + table.name() + ", separated by commas, found " + Table.listed(table.header()))));
+                                    + table.name() + ", found " + Table.listed(table.header()))));
         }
         return columns;
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.table.TableWriter;
 
 /**
  * Prints fused rounds as they come: CSV, or one JSON object a round. Lines end with a line feed on every system. Bounds
@@ -33,23 +34,21 @@ final class FusedRowPrinter implements FusedRow.Sink {
             out.print("round,outcome,lo,hi,estimate,accused\n");
             hasHeader = true;
         }
-        out.print(isJson ? json(row) : csv(row));
-        out.print('\n');
+        out.print(isJson ? json(row) + "\n" : csv(row));
     }
 
     private String csv(FusedRow row) {
-        String numbers = Numbers.of(row)
-                .map(fused -> fused.lo + "," + fused.hi + "," + fused.estimate)
-                .orElse(",,");
-        String accused = row.accused().stream().map(id -> quoted(id, ";\"")).collect(Collectors.joining(";"));
-        return quoted(row.round(), ",\"") + "," + row.outcome() + "," + numbers + "," + quoted(accused, ",\"");
-    }
-
-    /** The text as one field: in quotes if it has any of the special characters. */
-    private static String quoted(String text, String special) {
-        return text.chars().anyMatch(character -> special.indexOf(character) >= 0)
-                ? '"' + text.replace("\"", "\"\"") + '"'
-                : text;
+        Optional<Numbers> fused = Numbers.of(row);
+        String accused = row.accused().stream()
+                .map(id -> id.matches(".*[;\"].*") ? '"' + id.replace("\"", "\"\"") + '"' : id)
+                .collect(Collectors.joining(";"));
+        return TableWriter.csvLine(
+                row.round().matches("-[1-9]\\d*") ? new BigDecimal(row.round()) : row.round(),
+                row.outcome(),
+                fused.map(Numbers::lo).map(BigDecimal::new).orElse(null),
+                fused.map(Numbers::hi).map(BigDecimal::new).orElse(null),
+                fused.map(Numbers::estimate).map(BigDecimal::new).orElse(null),
+                accused);
     }
 
     /** The printed numbers of a fused round. */

@@ -58,7 +58,7 @@ record ReadingColumns(int round, boolean areTimes, Optional<Integer> sensor, Lis
         if (table.find("lo", "hi").isPresent()) {
             return List.of(table.column("--value-column", "lo"), table.column("--value-column", "hi"));
         }
-        return table.header().size() == used.size() + 1 && table.others(used).size() == 1
+        return table.columns().count() == used.size() + 1 && table.others(used).size() == 1
                 ? table.namedOthers(used)
                 : List.of(table.column("--value-column", "value"));
     }

@@ -1,9 +1,11 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Streams;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.text.DurationText;
@@ -90,7 +92,13 @@ public final class ReadingOptions {
 
     /** Opens the file with these options. */
     Table open(Path input, ProgressPrinter progress) throws UsageException {
-        Table opened = Table.open(input, table);
+        Stream<String> names = Streams.concat(
+                roundColumn.stream(),
+                timeColumn.stream(),
+                sensorColumn.stream(),
+                valueColumns.stream(),
+                Stream.of("round", "time", "date", "sensor", "value", "lo", "hi"));
+        Table opened = Table.open(input, table, names.toArray(String[]::new));
         opened.reportTo(progress);
         return opened;
     }

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.NumberText;
+import org.kingcobra.cli.table.Spellings;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
 import org.kingcobra.cli.table.TimeText;
@@ -170,6 +171,7 @@ final class ReadingsFile {
     /** One pass through the file. */
     private final class Pass implements Table.RowSink {
         private final Sink sink;
+        private final Spellings sensors = table.spellings();
         private final List<Optional<BigDecimal>> measured = new ArrayList<>();
         private Label last = new Label("", OptionalLong.empty());
 
@@ -196,7 +198,9 @@ final class ReadingsFile {
                                         time.zone().isPresent() == first.zone().isPresent()))
                         .map(TimeText::nanos)
                         .orElse(OptionalLong.empty());
-                if (text.isEmpty() || !SafeText.isHarmless(text) || nanos.isPresent() != times.isPresent()) {
+                if (TableRow.NO_LABEL.matcher(text).matches()
+                        || !SafeText.isHarmless(text)
+                        || nanos.isPresent() != times.isPresent()) {
                     return Optional.empty();
                 }
                 last = new Label(text, nanos);
@@ -251,7 +255,7 @@ final class ReadingsFile {
             if (columns.sensor().isPresent()) {
                 String sensor = row.cell(columns.sensor().get());
                 if (!sensor.isEmpty() && SafeText.isHarmless(sensor)) {
-                    sink.reading(label, sensor, ends());
+                    sink.reading(label, sensors.id(sensor, row), ends());
                 }
                 return;
             }

@@ -165,11 +165,15 @@ final class RoundSample implements RoundReader.Sink {
     /**
      * For each sensor by index, the median of its offsets from the median reading of each round, in the unit of the
      * readings. Unlike a mean, it ignores spikes. A sensor that never reports together with another has no entry.
+     * Rounds near zero are left out, because even a weak solar inverter agrees with the others at night.
      */
     Map<Integer, BigDecimal> typicalOffsets() {
         Map<Integer, DoubleStream.Builder> offsets = new TreeMap<>();
+        double[] levels =
+                sample.stream().mapToDouble(round -> Math.abs(round.median())).toArray();
+        double idle = levels.length == 0 ? 0 : Quantiles.percentiles().index(99).computeInPlace(levels) / 50;
         for (Round round : sample) {
-            int size = round.size();
+            int size = Math.abs(round.median()) < idle ? 0 : round.size();
             for (int rank = 0; size > 1 && rank < size; rank++) {
                 offsets.computeIfAbsent(round.sensor(rank), sensor -> DoubleStream.builder())
                         .add((round.distance((size - 1) / 2, rank) + round.distance(size / 2, rank)) / 2);

@@ -130,7 +130,7 @@ public final class MeritCommand extends Subcommand {
             print(report(citationsOf(config.get()), Optional.of(Instant.now()), halfLifeMillis));
             return ExitCode.OK;
         }
-        try (Table table = Table.open(ratings.orElseThrow(), tableOptions)) {
+        try (Table table = columns.open(ratings.orElseThrow(), tableOptions)) {
             RatingsTable file = new RatingsTable(table, columns, mayFade());
             warn("read as: " + file.description());
             List<Citation<String>> citations = file.read();

@@ -2,6 +2,7 @@ package org.kingcobra.cli.merit;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,9 @@ import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.advice.Merit.Citation;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Spellings;
 import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.table.TableOptions;
 import picocli.CommandLine.Option;
 
 /** Reads citations from a table of raters, ratees, ratings and optional times. A malformed row refuses it. */
@@ -22,25 +25,29 @@ final class RatingsTable {
                 names = "--rater-column",
                 paramLabel = "NAME",
                 description = "the column of the member who gave the rating (default: rater)")
-        private Optional<String> rater = Optional.empty();
+        private String rater = "rater";
 
         @Option(
                 names = "--ratee-column",
                 paramLabel = "NAME",
                 description = "the column of the rated member (default: ratee)")
-        private Optional<String> ratee = Optional.empty();
+        private String ratee = "ratee";
 
         @Option(
                 names = "--rating-column",
                 paramLabel = "NAME",
                 description = "the column of the rating, -10 to 10 (default: rating)")
-        private Optional<String> rating = Optional.empty();
+        private String rating = "rating";
 
         @Option(
                 names = "--time-column",
                 paramLabel = "NAME",
                 description = "the column of the time (default: time or date)")
         private Optional<String> time = Optional.empty();
+
+        Table open(Path file, TableOptions options) throws UsageException {
+            return Table.open(file, options, rater, ratee, rating);
+        }
     }
 
     private final Table table;
@@ -53,9 +60,9 @@ final class RatingsTable {
     /** @param mayFade whether times would change the result */
     RatingsTable(Table table, Columns wanted, boolean mayFade) throws UsageException {
         this.table = table;
-        rater = table.column("--rater-column", wanted.rater.orElse("rater"));
-        ratee = table.column("--ratee-column", wanted.ratee.orElse("ratee"));
-        rating = table.column("--rating-column", wanted.rating.orElse("rating"));
+        rater = table.column("--rater-column", wanted.rater);
+        ratee = table.column("--ratee-column", wanted.ratee);
+        rating = table.column("--rating-column", wanted.rating);
         time = table.timeColumn(wanted.time, /* isRequired= */ false);
         used = Stream.concat(Stream.of(rater, ratee, rating), time.stream()).toList();
         List<Integer> others = table.others(used);
@@ -81,12 +88,14 @@ final class RatingsTable {
     /** The citations in the order of their rows. */
     List<Citation<String>> read() throws UsageException {
         List<Citation<String>> citations = new ArrayList<>();
+        Spellings members = table.spellings();
         table.forEachOrRefuse(used, row -> {
             double points = row.number(rating).doubleValue();
             checkArgument(
                     Math.abs(points) <= Merit.RATING_MAX, "expected a rating from -10 to 10, got %s", row.cell(rating));
             long millis = time.map(row::time).orElse(Instant.EPOCH).toEpochMilli();
-            citations.add(new Citation<>(row.id(rater), row.id(ratee), points, millis));
+            citations.add(
+                    new Citation<>(members.id(row.id(rater), row), members.id(row.id(ratee), row), points, millis));
         });
         return citations;
     }

@@ -3,12 +3,16 @@ package org.kingcobra.cli.table;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,50 +21,112 @@ import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.kingcobra.cli.UsageException;
 
-/** A CSV table as in RFC 4180, in UTF-8 and with a header. Memory does not grow with its rows. */
+/**
+ * A CSV table as in RFC 4180, in UTF-8. Its header is the row with the most names that a command looks for, and decides the
+ * separator. Memory does not grow with the rows.
+ */
 final class CsvTable implements TableFormat {
     /** Without a limit, a quote that is never closed would load the rest of the file into memory. */
     private static final int ROW_CHARACTERS_MAX = 1 << 20;
 
-    private final SourceFile source;
-    private final CSVFormat format;
-    private final List<String> header;
+    private static final int HEADER_LINE_MAX = 50;
 
-    CsvTable(SourceFile source, char separator) throws IOException {
-        this.source = source;
-        format = CSVFormat.RFC4180
-                .builder()
-                .setDelimiter(separator)
-                .setIgnoreSurroundingSpaces(true)
-                .get();
-        header = new RowReader().next().orElseThrow(() -> new IOException("the file is empty"));
+    private record Header(char separator, long line, List<String> cells, long knownNames) {
+        /** Without a known name, a message should list the row that looks most like a header. */
+        long width() {
+            return cells.stream()
+                    .filter(cell -> !cell.isEmpty()
+                            && (knownNames > 0 || NumberText.parse(cell).isEmpty()))
+                    .count();
+        }
     }
 
-    String separator() {
-        return format.getDelimiterString();
+    private final SourceFile source;
+    private final Header header;
+
+    /** @param names of columns; without any, the header is the first row */
+    CsvTable(SourceFile source, String separators, List<String> names) throws IOException {
+        this.source = source;
+        List<Header> candidates = new ArrayList<>();
+        IOException failure = new IOException("the file is empty");
+        for (char separator : separators.toCharArray()) {
+            RowReader rows = new RowReader(separator);
+            try {
+                for (var next = rows.next();
+                        next.isPresent();
+                        next = names.isEmpty() || rows.line >= HEADER_LINE_MAX ? Optional.empty() : rows.next()) {
+                    List<String> cells = next.get();
+                    long known = names.stream()
+                            .filter(name -> cells.stream().anyMatch(name::equalsIgnoreCase))
+                            .count();
+                    candidates.add(new Header(separator, rows.line, cells, known));
+                }
+            } catch (IOException e) {
+                failure = e; // With the right separator, a scan meets it again.
+            }
+        }
+        if (candidates.isEmpty()) {
+            throw failure;
+        }
+        header = Collections.max(
+                candidates, Comparator.comparingLong(Header::knownNames).thenComparingLong(Header::width));
+    }
+
+    char separator() {
+        return header.separator;
+    }
+
+    @Override
+    public long headerLine() {
+        return header.line;
     }
 
     @Override
     public List<String> header() {
-        return header;
+        return header.cells;
     }
 
     @Override
     public void scan(Set<Integer> columns, Visitor visitor) throws UsageException, IOException {
-        RowReader rows = new RowReader();
-        Set<String> names = Set.copyOf(rows.next().orElse(header));
-        for (Optional<List<String>> next = rows.next(); next.isPresent(); next = rows.next()) {
+        RowReader rows = new RowReader(header.separator);
+        for (var above = rows.next(); above.isPresent() && rows.line < header.line; above = rows.next()) {
+            List<String> values =
+                    above.get().stream().filter(cell -> !cell.isEmpty()).toList();
+            if (header.knownNames > 0
+                    && 2L * values.size() > header.width()
+                    && values.stream().anyMatch(cell -> NumberText.parse(cell).isPresent())) {
+                throw new IOException("line " + rows.line + " has values above the header in line " + header.line
+                        + "; move or remove it");
+            }
+        }
+        Set<String> names = Set.copyOf(header.cells);
+
+        Optional<List<String>> next = rows.next();
+        // Only if all rows end with a further separator is that no sign of shifted cells.
+        int most = next.filter(first -> filled(first) <= header.cells.size())
+                .map(List::size)
+                .filter(size -> size > header.cells.size())
+                .orElse(header.cells.size());
+        int least = most > header.cells.size() ? most : filled(header.cells);
+        for (; next.isPresent(); next = rows.next()) {
             List<String> cells = next.get();
             if (names.containsAll(cells) && Set.copyOf(cells).equals(names)) {
                 throw new IOException("line " + rows.line + " repeats the header; merge the files into one table");
             }
-            Optional<String> defect = cells.size() == header.size()
-                    ? Optional.empty()
-                    : Optional.of("expected " + header.size() + " cells, got " + cells.size());
+            Optional<String> defect =
+                    cells.size() >= least && cells.size() <= most && filled(cells) <= header.cells.size()
+                            ? Optional.empty()
+                            : Optional.of("expected " + (cells.size() == most ? header.cells.size() : most)
+                                    + " cells, got " + cells.size());
             if (!visitor.row(new TableRow(rows.line, cells, defect))) {
                 return;
             }
         }
+    }
+
+    /** The number of cells without the empty ones at the end. */
+    private static int filled(List<String> cells) {
+        return cells.size() - Iterables.indexOf(cells.reversed(), cell -> !cell.isEmpty());
     }
 
     @Override
@@ -74,7 +140,12 @@ final class CsvTable implements TableFormat {
         private long line;
         private int rowCharacters;
 
-        RowReader() throws IOException {
+        RowReader(char separator) throws IOException {
+            CSVFormat format = CSVFormat.RFC4180
+                    .builder()
+                    .setDelimiter(separator)
+                    .setIgnoreSurroundingSpaces(true)
+                    .get();
             parser = format.parse(new FilterReader(new InputStreamReader(source.text(), UTF_8.newDecoder())) {
                 @Override
                 public int read(char[] buffer, int offset, int length) throws IOException {
@@ -93,7 +164,9 @@ final class CsvTable implements TableFormat {
         Optional<List<String>> next() throws IOException {
             while (advance()) {
                 String[] cells = parser.iterator().next().values();
-                Arrays.setAll(cells, column -> cells[column].strip());
+                Arrays.setAll(
+                        cells,
+                        column -> TableWriter.unguarded(cells[column].strip()).strip());
                 if (!Arrays.stream(cells).allMatch(String::isEmpty)) {
                     return Optional.of(List.of(cells));
                 }

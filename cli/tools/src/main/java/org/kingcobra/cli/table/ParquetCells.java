@@ -1,8 +1,5 @@
 package org.kingcobra.cli.table;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.base.Utf8;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -93,7 +90,8 @@ final class ParquetCells {
             case FLOAT -> withoutExponent(Float.toString(value.getFloat()));
             case DOUBLE -> withoutExponent(Double.toString(value.getDouble()));
             case INT96 -> int96(value.getBinary().toByteBuffer().order(ByteOrder.LITTLE_ENDIAN));
-            case BINARY, FIXED_LEN_BYTE_ARRAY -> bytes(value.getBinary().getBytes());
+            case BINARY, FIXED_LEN_BYTE_ARRAY ->
+                "0x" + HexFormat.of().formatHex(value.getBinary().getBytes());
         };
     }
 
@@ -143,13 +141,5 @@ final class ParquetCells {
     private static String uuid(ColumnReader value) {
         ByteBuffer bytes = value.getBinary().toByteBuffer().order(ByteOrder.BIG_ENDIAN);
         return new UUID(bytes.getLong(), bytes.getLong()).toString();
-    }
-
-    /** Old writers store text without its type. Other bytes, such as addresses, become hexadecimal. */
-    private static String bytes(byte[] bytes) {
-        String text = new String(bytes, UTF_8);
-        return Utf8.isWellFormed(bytes) && text.chars().noneMatch(Character::isISOControl)
-                ? text.strip()
-                : "0x" + HexFormat.of().formatHex(bytes);
     }
 }

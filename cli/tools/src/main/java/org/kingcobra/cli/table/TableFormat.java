@@ -14,6 +14,10 @@ interface TableFormat {
 
     List<String> header();
 
+    default long headerLine() {
+        return 1;
+    }
+
     /** Reads the rows from the first. Only these columns need to have their cells. */
     void scan(Set<Integer> columns, Visitor visitor) throws UsageException, IOException;
 

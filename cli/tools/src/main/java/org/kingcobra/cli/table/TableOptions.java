@@ -1,6 +1,7 @@
 package org.kingcobra.cli.table;
 
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Option;
@@ -17,19 +18,26 @@ public final class TableOptions {
     @Option(
             names = "--separator",
             paramLabel = "CHARACTER",
-            description = "the column separator of a CSV file: one character, or tab (default: a comma)")
-    private String separator = ",";
+            description = "the column separator of a CSV file: one character, or tab (default: that of the header)")
+    private Optional<String> separator = Optional.empty();
+
+    @Option(
+            names = "--similar-ids",
+            paramLabel = "WHAT",
+            description =
+                    "what to do with ids that differ only in letter case, spaces or a final period: refuse, merge or keep (default: refuse)")
+    Spellings.Rule similarIds = Spellings.Rule.REFUSE;
 
     /** Whether all have their default values. */
     public boolean areDefault() {
-        return where.isEmpty() && separator.equals(",");
+        return where.isEmpty() && separator.isEmpty() && similarIds == Spellings.Rule.REFUSE;
     }
 
-    char separator() throws UsageException {
-        if (!separator.matches("tab|[^\"\r\n]")) {
+    String separators() throws UsageException {
+        if (!separator.orElse(",").matches("tab|[^\"\r\n]")) {
             throw new UsageException(
-                    "invalid --separator: expected one character or tab, got " + SafeText.of(separator));
+                    "invalid --separator: expected one character or tab, got " + SafeText.of(separator.orElseThrow()));
         }
-        return separator.equals("tab") ? '\t' : separator.charAt(0);
+        return separator.map(given -> given.replace("tab", "\t")).orElse(",;\t|");
     }
 }

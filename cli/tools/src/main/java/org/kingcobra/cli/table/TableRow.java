@@ -19,6 +19,9 @@ public record TableRow(long line, List<String> cells, Optional<String> defect) {
     private static final Pattern NO_ID =
             Pattern.compile("|NULL|null|NaN|nan|NA|N/A|#N/A|<NA>|None|\\\\N|\\d+\\.0|\\d([.,]\\d+)?[eE]\\+\\d+");
 
+    /** The first cell of a row of units or of totals. */
+    public static final Pattern NO_LABEL = Pattern.compile("(?i)|(grand )?total|sum");
+
     /** The cell, which is empty if the row is too short. */
     public String cell(int column) {
         return column < cells.size() ? cells.get(column) : "";

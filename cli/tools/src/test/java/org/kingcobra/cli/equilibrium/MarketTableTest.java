@@ -43,6 +43,7 @@ class MarketTableTest {
                 "person,budget,tea/ann,1,2|--buyer-column",
                 "buyer,budget,tea/ann,1,2/Total,1,2|--where",
                 "buyer,budget,tea/ann,1,2/ann,1,3|one row for the buyer",
+                "{x},buyer,budget,tea/1,ann,1,2/1,Ann,1,3|--similar-ids",
                 "buyer,budget,tea/ann,,2|expected a number such as 1234.5 in column 2",
                 "buyer,budget,tea/ann,$1,2/bob,€1,2|expected a number",
                 ",buyer,budget,tea/0,ann,1,2|no name of its own",
@@ -60,7 +61,8 @@ class MarketTableTest {
 
     private CommandRun solve(String lines) throws IOException {
         Path file = Files.writeString(
-                folder.resolve("market"), lines.replace('/', '\n').replace('\'', '"'));
+                folder.resolve(lines.startsWith("{'") ? "market.json" : "market"),
+                lines.replace('/', '\n').replace('\'', '"'));
         return CommandRun.of("analyse", "equilibrium", "--input", file.toString(), "--exact", "--json");
     }
 }

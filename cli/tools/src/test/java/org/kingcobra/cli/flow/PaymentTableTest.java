@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 
@@ -45,11 +46,16 @@ class PaymentTableTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             from,to,amount/a,b,1                            | found `from`, `to`, `amount`; specify it with --payer-column
-            payer;payee;amount/a;b;1                        | give --separator
             payer,payee,amount,amount/a,b,1,2               | are named `amount`
             payer,payee,amount/a,b,1/a,b,"1,500"            | :3: expected a number such as 1234.5 in column 3
             payer,payee,amount/a,b,1,5                      | :2: expected 3 cells, got 4
             payer,payee,amount/a,b,1.5                      | raise --decimals
+            payer:payee:amount/a:b:1                        | give --separator
+            Spring,,/from,to,sum/a,b,1                      | found `from`, `to`, `sum`
+            a,b,1/payer,payee,amount/a,b,2                  | line 1 has values above the header in line 2
+            payer,payee,amount,note/a,b,2,x/a,b,1,5,        | :3: expected 4 cells, got 5
+            payer,payee,amount/Zo\u00eb,b,1/b,ZO\u00cb,1    | in line 3 differs from "Zo\u00eb"
+            payer,payee,amount/Acme Ltd,Acme  Ltd.,1        | --similar-ids
             payer,payee,amount/a,b,-5                       | -5 is negative
             payer,payee,amount/a,b,1e19                     | use a larger unit
             payer,payee,amount/Total,,15                    | expected an id
@@ -58,11 +64,6 @@ class PaymentTableTest {
             payer,payee,amount/None,b,1                     | expected an id
             payer,payee,amount/a,nan,1                      | expected an id
             payer,payee,amount/7,8.0,1                      | expected an id
-            payer,payee,amount,time/a,b,1,1767225600000     | or Unix seconds
-            payer,payee,amount,time/a,b,1,2026-01-01/a,b,1,7 | or Unix seconds
-            payer,payee,amount,date/a,b,1,01.02.2026        | ISO 8601
-            payer,payee,amount,date/a,b,1,20260201          | ISO 8601
-            payer,payee,amount,date/a,b,1,1969-12-31        | from 1970 on
             payer,payee,amount,Currency/a,b,1,EUR/a,b,1,JPY | --where currency=VALUE
             payer,payee,amount,asset/a,b,1,EUR/a,b,1,JPY    | `EUR`, `JPY`: choose one with --asset
             payer,payee,amount,status/a,b,1,/a,b,1,failed   | --where status=VALUE
@@ -75,16 +76,47 @@ class PaymentTableTest {
     @CsvSource(delimiter = '|', textBlock = """
             payer,payee,amount,at/a,b,1,2026-01-01   | --window=60          | specify it with --time-column
             payer,payee,amount,time/a,b,1,7          | --from=2026-01-01    | has no dates
+            payer,payee,amount,time/a,b,1,1767225600000     | --window=60 | or Unix seconds
+            payer,payee,amount,time/a,b,1,2026-01-01/a,b,1,7 | --window=60 | or Unix seconds
+            payer,payee,amount,date/a,b,1,01.02.2026        | --window=60 | ISO 8601
+            payer,payee,amount,date/a,b,1,20260201          | --window=60 | ISO 8601
+            payer,payee,amount,date/a,b,1,1969-12-31        | --window=60 | from 1970 on
+            payer,payee,amount,date/a,b,1,46083      | --window=60          | got "46083"
+            payer,payee,amount,payments,asset/a,b,950,1,coin | --decimals=2 | remove --decimals
+            number,kind,payer,payee,amount,asset,reference/1,SENT,a,b,950,coin, | --decimals=2 | remove --decimals
             payer,payee,amount,time/a,b,1,2026-01-01 | --from=2026          | give a date
             payer,payee,amount,time/a,b,1,2026-01-01 | --from=1767225600000 | give a date
             payer,payee,amount/a,b,1                 | --payee-column=payer | two roles
             payer,payee,amount/a,b,1                 | --where=payer=c      | no row matches
             payer,payee,amount,way/a,b,1,in/b,a,1,out | --where=way!=Out    | "way!=Out" excludes no row
             payer,payee,amount/a,b,1/Acme, Inc,b,9   | --where=payee=b      | expected 3 cells
-            tea:buy:#ff1f984d-ab18-4e69-9a3b-85ddd3c2cce7:10 - b,s - (b,s)# | --where=payer=b | need a table
+            tea:buy:#ff1f984d-ab18-4e69-9a3b-85ddd3c2cce7:10 - b,s - (b,s)# | --where=payer=b --input-is-hyperledger | need a table
             """)
     void anOptionThatDoesNotFitTheInputIsRefused(String table, String option, String reason) throws IOException {
         assertRefused(flow(table, option), reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "payer;payee;amount/a;b,c;1/b,c;a;2",
+                "payer\tpayee\tamount/a\tb,c\t1/b,c\ta\t2",
+                "sep=;/payer;payee;amount;/a;b,c;1;/b,c;a;2",
+                ",Payments in 2026,,/,,,/,payer,payee,amount/,a,\"b,c\",1/,,,/,\"b,c\",a,2",
+                "Amount:;3 EUR/payer;payee;amount/a;b,c;1;/b,c;a;2;",
+                "date;x:y:#;payer;payee;amount/31.01.2026;;a;b,c;1/46083;;b,c;a;2"
+            })
+    void anOrdinaryTableGivesTheResultOfTheCleanOne(String table) throws IOException {
+        CommandRun run = flow(table, "");
+        assertEquals(flow("payer,payee,amount/a,\"b,c\",1/\"b,c\",a,2", "").out(), run.out(), run::toString);
+    }
+
+    @Test
+    void similarIdsAreMergedOrKeptOnRequest() throws IOException {
+        String table = "payer,payee,amount/ann,bob,1/Ann,bob,2";
+        FlowCommandTest.assertHas(flow(table, "--similar-ids=merge"), "parties:2,");
+        FlowCommandTest.assertHas(flow(table, "--similar-ids=keep"), "parties:3,");
+        FlowCommandTest.assertHas(flow("payer,payee,amount/Zo\u00eb,b,1/b,Zoe\u0308,1", ""), "parties:2,");
     }
 
     @Test

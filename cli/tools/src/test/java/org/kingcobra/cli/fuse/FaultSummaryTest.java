@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.fusion.HalfWidth;
 
@@ -100,6 +102,24 @@ class FaultSummaryTest {
         assertEquals(
                 List.of(OFFSETS + offsets),
                 lines(recording).filter(line -> line.startsWith(OFFSETS)).toList());
+    }
+
+    @Test
+    void theNightsDoNotHideAWeakInverter() throws IOException {
+        Recording recording =
+                new Recording(30, 4, 1, (round, sensor) -> round % 3 > 0 ? round % 2 / 10.0 : sensor == 2 ? 99.6 : 100);
+        assertEquals(
+                List.of(OFFSETS + "`s2` -0.4, `s0` 0, `s1` 0, `s3` 0"),
+                lines(recording).filter(line -> line.startsWith(OFFSETS)).toList());
+    }
+
+    @Test
+    void aSensorInTwoSpellingsIsNamed() throws IOException {
+        Path file = Files.writeString(folder.resolve("long.csv"), "round,sensor,value\n1,north,1\n2,North,1\n");
+        CommandRun run = CommandRun.of("analyse", "fuse", "--local", "--tau=0", "--half-width=1", "--input=" + file);
+        assertLinesMatch(
+                List.of(">>>>", "kingcobra: \"North\" in line 3 differs from \"north\" .*"),
+                run.err().lines().toList());
     }
 
     @Test

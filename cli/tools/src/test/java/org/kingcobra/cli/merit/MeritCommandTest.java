@@ -70,6 +70,12 @@ class MeritCommandTest {
     }
 
     @Test
+    void aMemberInTwoSpellingsIsNamed() throws IOException {
+        Path file = file("sep=,\nrater\tratee\trating\na\tmallory\t1\nb\tMallory\t-9\n");
+        assertTrue(merit(file, "a").err().contains("\"Mallory\" in line 4 differs from \"mallory\""));
+    }
+
+    @Test
     void jsonMarksARing() throws IOException {
         Path file = file("rater,ratee,rating\na,b,0.1\nb,c,10\nc,b,10\n");
         assertTrue(merit(file, "a", "--json").out().contains("\"ring\":true"));
