@@ -10,9 +10,12 @@ import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -452,11 +455,18 @@ class ProjectorTest {
     record Noted(String text) {}
 
     @Test
-    void aStoredNulReachesTheDatabaseAsItsSymbol() throws InterruptedException {
+    void anyTextReachesTheDatabaseAndANulAsItsSymbol() throws InterruptedException {
+        String awkward = "\0\n'\";-\\%?a\u202e";
+        Random random = new Random(1);
+        List<String> texts = Stream.generate(() -> random.ints(4, 0, awkward.length())
+                        .mapToObj(at -> awkward.substring(at, at + 1))
+                        .collect(Collectors.joining()))
+                .limit(20)
+                .toList();
         Client shop = ServiceHarness.with(Services.mount("notes", service -> {
                     service.event(Noted.class);
                     service.command(Tally.Add.class, (add, call) -> {
-                        List.of("tea\0", "'); --\n\\0").forEach(text -> call.publish(new Noted(text)));
+                        texts.forEach(text -> call.publish(new Noted(text)));
                         return 0L;
                     });
                     return service;
@@ -471,6 +481,8 @@ class ProjectorTest {
                 event ->
                         sql.update("insert into notes values (?)", event.value().text()));
         assertProjects(new Projector<>(notes, shop, new SqlProjection.Database(source, transactions)));
-        assertEquals(List.of("tea\u2400", "'); --\n\\0"), sql.queryForList("select text from notes", String.class));
+        assertEquals(
+                texts.stream().map(text -> text.replace('\0', '\u2400')).toList(),
+                sql.queryForList("select text from notes", String.class));
     }
 }

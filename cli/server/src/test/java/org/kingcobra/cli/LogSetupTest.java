@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.internal.text.SafeText;
 
 class LogSetupTest {
     private final LoggerContext loggers = new LoggerContext();
@@ -58,6 +59,16 @@ class LogSetupTest {
         layout.setContext(loggers);
         layout.setPattern(pattern);
         layout.start();
+        for (String text : AwkwardText.texts(4, 50)) {
+            Exception bare = new Exception(text);
+            bare.setStackTrace(new StackTraceElement[0]);
+            assertEquals(
+                    List.of("got " + SafeText.line(text), "java.lang.Exception: " + SafeText.line(text)),
+                    layout.doLayout(new LoggingEvent(
+                                    "", loggers.getLogger("any"), Level.WARN, "got {}", bare, new Object[] {text}))
+                            .lines()
+                            .toList());
+        }
         Exception thrown = new Exception("a\nERROR", new IOException("b\u001b"));
         thrown.addSuppressed(new IOException("c\nERROR"));
         assertEquals(

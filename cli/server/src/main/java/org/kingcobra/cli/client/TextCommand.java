@@ -9,7 +9,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.kingcobra.bft.internal.text.SafeText;
 
 /**
  * The words {@code [in ASSET] VERB ARGUMENT...}. A last argument TEXT or JSON takes all remaining words. The factories throw
@@ -43,9 +42,7 @@ record TextCommand(Optional<String> asset, Verb verb, List<String> arguments) {
         int at = verbIndex(words);
         checkArgument(at == 0 || at < words.size(), "expected in ASSET COMMAND");
         String word = words.isEmpty() ? "" : words.get(at);
-        Verb verb = Verb.named(word)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "expected one of " + Verb.words(List.of(Verb.values())) + ", got " + SafeText.of(word)));
+        Verb verb = Verb.of(word);
         checkArgument(
                 at == 0 || OF_ONE_ASSET.contains(verb),
                 "%s takes no asset: after in ASSET, expected one of %s",

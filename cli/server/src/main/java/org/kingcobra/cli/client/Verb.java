@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.internal.text.SafeText;
 
 /**
  * The commands of the text language.  {@link TextCommand} reads them.
@@ -75,6 +76,13 @@ enum Verb {
 
     static Optional<Verb> named(String word) {
         return Arrays.stream(values()).filter(verb -> verb.word().equals(word)).findFirst();
+    }
+
+    /** Throws {@link IllegalArgumentException} for an unknown word. */
+    static Verb of(String word) {
+        return named(word)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "expected one of " + words(List.of(values())) + ", got " + SafeText.of(word)));
     }
 
     /** The names of the arguments. Optional ones are in brackets. */

@@ -14,6 +14,7 @@ import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.untyped.DueWork;
+import org.kingcobra.cli.JsonOutput;
 
 /** Lists the wanted commands and runs of a replay. It holds one batch, until the replay has verified that. */
 final class Listing {
@@ -117,7 +118,7 @@ final class Listing {
             List<String> inner =
                     call.effects().stream().flatMap(this::clientsOf).toList();
             return inner.isEmpty()
-                    ? decoder.show(List.of(effect)).stream().flatMap(shown -> clientsIn(shown.json()))
+                    ? decoder.show(List.of(effect)).stream().flatMap(shown -> clientsIn(JsonOutput.of(shown.json())))
                     : inner.stream();
         }
         return Stream.empty();

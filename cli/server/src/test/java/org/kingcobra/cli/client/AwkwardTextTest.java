@@ -1,5 +1,6 @@
 package org.kingcobra.cli.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,20 +11,31 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.cli.AwkwardText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.http.HttpGateway;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
@@ -37,13 +49,23 @@ class AwkwardTextTest {
 
     private final Identity ann = ServiceHarness.identity("ann");
     private final ServiceHarness harness = ServiceHarness.with(
-            Ledger.mount(LedgerConfiguration.defaults(ann.id(), 1_000)), IdempotencyService.mount());
+            Ledger.mount(LedgerConfiguration.defaults(ann.id(), 1_000)),
+            IdempotencyService.mount(),
+            Services.mount("notes", service -> {
+                service.query(Echo.class, Echo::text);
+                service.command(Keep.class, (keep, call) -> keep.text());
+                return service;
+            }));
     private final TextClient client = new TextClient(
             harness.client(ann),
             ann,
             new AddressBook(Map.of("bob", ServiceHarness.identity("bob").id())),
             EnumSet.allOf(Verb.class));
     private long payments = 1;
+
+    record Echo(String text) implements Query<String> {}
+
+    record Keep(String text) implements Command<String> {}
 
     AwkwardTextTest() {
         client.client().call(new MintAmount(1_000, ann.id()));
@@ -139,6 +161,39 @@ class AwkwardTextTest {
             assertEquals(List.of(text), JSON.std.anyFrom(json));
             assertEquals(
                     "MALFORMED_COMMAND no " + SafeText.line(text), Interpreter.reason(Reply.malformed("no " + text)));
+        }
+    }
+
+    @Test
+    void aUrlAndABodyReachTheServiceAsTheyAre() throws Exception {
+        String token = "sixteen-or-more-characters";
+        try (HttpGateway gateway =
+                        HttpGateway.builder("127.0.0.1", 0).token(token).start(client.client());
+                HttpClient http = HttpClient.newBuilder()
+                        .proxy(HttpClient.Builder.NO_PROXY)
+                        .build()) {
+            String base = "http://127.0.0.1:" + gateway.port() + "/notes/";
+            for (String text : AwkwardText.texts(3, 20)) {
+                HttpRequest.Builder request = HttpRequest.newBuilder(
+                                URI.create(base + "Echo?text=" + URLEncoder.encode(text, UTF_8)))
+                        .header("Authorization", "Bearer " + token);
+                assertEquals(
+                        text,
+                        JSON.std.anyFrom(http.send(request.build(), BodyHandlers.ofString())
+                                .body()));
+                request.uri(URI.create(base + "Keep"))
+                        .header("Content-Type", "application/json")
+                        .header(
+                                "Idempotency-Key",
+                                Digest.of(ByteString.copyFromUtf8(text)).toString())
+                        .POST(HttpRequest.BodyPublishers.ofString(JSON.std.asString(Map.of("text", text))));
+                HttpResponse<String> kept = http.send(request.build(), BodyHandlers.ofString());
+                if (text.contains("\0")) {
+                    assertTrue(kept.statusCode() == 400 && kept.body().contains("U+0000"), kept.body());
+                } else {
+                    assertEquals(text, JSON.std.anyFrom(kept.body()));
+                }
+            }
         }
     }
 }
