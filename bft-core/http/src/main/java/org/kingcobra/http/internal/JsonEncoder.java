@@ -310,11 +310,7 @@ public final class JsonEncoder {
             case BYTES -> out.writeByteArrayNoTag(HexFormat.of().parseHex(text));
             case CLIENT_ID, CLIENT_KEY -> out.writeBytesNoTag(key(names, text).key());
             case DIGEST -> out.writeBytesNoTag(new Digest(ByteString.fromHex(text)).bytes());
-            case UUID -> {
-                String canonical = UUID.fromString(text).toString(); // The parser pads groups that lack digits.
-                checkArgument(Ascii.equalsIgnoreCase(canonical, text));
-                out.writeStringNoTag(canonical);
-            }
+            case UUID -> out.writeStringNoTag(uuid(text));
             case LOCAL_DATE -> out.writeStringNoTag(LocalDate.parse(text).toString());
             case LOCAL_TIME,
                     LOCAL_DATE_TIME,
@@ -339,6 +335,12 @@ public final class JsonEncoder {
             case RECORD, BOX, UNION, GENERATED ->
                 throw new IllegalStateException("expected no message, got " + type.name());
         }
+    }
+
+    private static String uuid(String text) {
+        String canonical = UUID.fromString(text).toString(); // The parser pads groups that lack digits.
+        checkArgument(Ascii.equalsIgnoreCase(canonical, text));
+        return canonical;
     }
 
     private static String canonical(Form form, String text) {

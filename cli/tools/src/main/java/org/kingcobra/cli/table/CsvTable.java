@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -49,7 +50,7 @@ final class CsvTable implements TableFormat {
         this.source = source;
         List<Header> candidates = new ArrayList<>();
         IOException failure = new IOException("the file is empty");
-        for (char separator : separators.toCharArray()) {
+        for (char separator : Lists.charactersOf(separators)) {
             RowReader rows = new RowReader(separator);
             try {
                 for (var next = rows.next();
