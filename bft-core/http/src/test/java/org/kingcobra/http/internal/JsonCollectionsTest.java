@@ -1,6 +1,8 @@
 package org.kingcobra.http.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,10 +10,12 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
@@ -79,6 +83,32 @@ class JsonCollectionsTest {
         String json = new JsonDecoder(letters).decode(type, bytes);
 
         assertEquals(bytes, new JsonEncoder(letters, Map.of()).encode(type, "", json));
+    }
+
+    record Weigh(List<Double> grams, Optional<UUID> scale) implements Command<Boolean> {}
+
+    @Test
+    void aValueThatJavaWouldReadLooselyAndAListBeyondTheLimitAreRefused() {
+        ApiSchema scales = Describe.ask(ServiceHarness.with(Services.mount("scales", service -> {
+                    service.command(Weigh.class, (weigh, call) -> true);
+                    return service;
+                }))
+                .client("ann"));
+        JsonEncoder encoder = new JsonEncoder(scales, Map.of());
+        Map.of(
+                        "{\"grams\":[\"5d\"]}",
+                        "expected a number",
+                        "{\"scale\":\"1-1-1-1-1\"}",
+                        "expected a UUID",
+                        "{\"grams\":[" + "1,".repeat(RecordCodec.REQUEST_VALUES_MAX) + "1]}",
+                        "at most 131072 values")
+                .forEach((json, reason) -> {
+                    String refusal = assertThrows(
+                                    IllegalArgumentException.class,
+                                    () -> encoder.encode(typeOf(scales, "Weigh"), "Weigh", json))
+                            .toString();
+                    assertTrue(refusal.contains(reason), refusal);
+                });
     }
 
     private static int typeOf(ApiSchema schema, String name) {
