@@ -30,6 +30,18 @@ class FlowCommandTest {
         }
     }
 
+    private static CommandRun flowFromBuyer1(String ledger, String sink) {
+        return CommandRun.of(
+                "analyse",
+                "flow",
+                "--json",
+                "--input-is-hyperledger",
+                "--input=" + ledger,
+                "--max-flow",
+                "buyer1",
+                sink);
+    }
+
     @Test
     void theHyperLedgerOfTheNotesIsFourSeparateTrades() throws IOException {
         String ledger = file("ledger.txt", """
@@ -39,33 +51,13 @@ class FlowCommandTest {
                 commodity4:sell:#ff2f994d-ab18-5e79-5a3b-85ddd4c3cde7:9000000000000 - buyer4,seller4 - (buyer4,seller4)#
                 """);
         assertHas(
-                CommandRun.of(
-                        "analyse",
-                        "flow",
-                        "--json",
-                        "--input-is-hyperledger",
-                        "--input",
-                        ledger,
-                        "--max-flow",
-                        "buyer1",
-                        "seller1"),
+                flowFromBuyer1(ledger, "seller1"),
                 "payments:4,volume:15000000000000,",
                 "strong:8,weak:4,",
                 "value:1000000000000,",
                 "degeneracy:1,",
                 "1-core,size:8,");
-        assertHas(
-                CommandRun.of(
-                        "analyse",
-                        "flow",
-                        "--json",
-                        "--input-is-hyperledger",
-                        "--input",
-                        ledger,
-                        "--max-flow",
-                        "buyer1",
-                        "seller2"),
-                "value:0,");
+        assertHas(flowFromBuyer1(ledger, "seller2"), "value:0,");
     }
 
     @Test
