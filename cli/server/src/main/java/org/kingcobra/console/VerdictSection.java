@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.Conviction;
@@ -393,9 +394,7 @@ final class VerdictSection {
 
     /** The start of the bytes, as text if they are text. */
     private Html bytes(ByteString bytes) {
-        String text = bytes.toStringUtf8();
-        boolean isText = bytes.isValidUtf8() && !CharMatcher.inRange('\0', '\b').matchesAnyOf(text);
-        String whole = isText ? text : HexFormat.of().formatHex(bytes.toByteArray());
+        String whole = SafeText.forDisplay(bytes).orElseGet(() -> HexFormat.of().formatHex(bytes.toByteArray()));
         return Html.of(
                 "{}<small>{}, SHA-256 <code>{}</code></small>",
                 Html.when(!bytes.isEmpty(), "<samp><bdi>{}</bdi></samp>", Ascii.truncate(whole, bytesShown, "…")),

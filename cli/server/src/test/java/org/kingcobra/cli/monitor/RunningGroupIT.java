@@ -79,7 +79,7 @@ class RunningGroupIT {
     Path folder;
 
     private CommandRun run(String line) {
-        Stream<String> options = Stream.of("--timeout=60", "--config=" + folder.resolve(GroupConfig.FILE_NAME));
+        Stream<String> options = Stream.of("--timeout", "60", "--config=" + folder.resolve(GroupConfig.FILE_NAME));
         return CommandRun.of(
                 Stream.concat(Splitter.on(' ').splitToStream(line), options).toArray(String[]::new));
     }
