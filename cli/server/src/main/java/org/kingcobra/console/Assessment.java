@@ -89,7 +89,9 @@ public final class Assessment {
                 },
                 () -> found.add(Finding.about(Kind.UNCHECKED_REPLICAS, "", "The replicas have not reported yet.")));
         record.ifPresent(this::ofRecord);
-        snapshot.reported().stream().filter(each -> !convicted.contains(each.replica())).forEach(this::ofReports);
+        snapshot.reported().stream()
+                .filter(each -> !convicted.contains(each.replica()))
+                .forEach(this::ofReports);
         snapshot.parties().map(PartyState::usage).ifPresent(this::ofParties);
         found.addAll(ShareSection.of(snapshot).findings());
         found.addAll(services.warnings());
@@ -122,8 +124,8 @@ public final class Assessment {
     /** Any client can report any replica, so this is only a notice. */
     private void ofReports(ReportedReplica reports) {
         String name = "replica " + reports.replica();
-        String reason = name + " was reported for false reads by " + Html.count(reports.clients(), "client") + ", last at "
-                + reports.last() + ". That is no proof: check its code and its data.";
+        String reason = name + " was reported for false reads by " + Html.count(reports.clients(), "client")
+                + ", last at " + reports.last() + ". That is no proof: check its code and its data.";
         Optional<EvidenceClass> testimony = Optional.of(EvidenceClass.TESTIMONY);
         found.add(new Finding(Kind.REPORTED_REPLICA, name, name, Owner.OTHER, testimony, reason, Optional.empty()));
     }

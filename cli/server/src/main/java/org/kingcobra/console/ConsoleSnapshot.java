@@ -167,7 +167,18 @@ public record ConsoleSnapshot(
     /** Adds the replicas' own reports, from {@code Clients.status}. */
     public ConsoleSnapshot withStatus(GroupStatus reports, Optional<Digest> wanted) {
         return new ConsoleSnapshot(
-                group, readAt, Optional.of(reports), wanted, replicas, reported, court, health, channels, money, parties, shares);
+                group,
+                readAt,
+                Optional.of(reports),
+                wanted,
+                replicas,
+                reported,
+                court,
+                health,
+                channels,
+                money,
+                parties,
+                shares);
     }
 
     /** Adds the replicas that clients have reported. */
@@ -179,6 +190,17 @@ public record ConsoleSnapshot(
     /** Adds the parties. */
     public ConsoleSnapshot withParties(PartyState state) {
         return new ConsoleSnapshot(
-                group, readAt, status, history, replicas, reported, court, health, channels, money, Optional.of(state), shares);
+                group,
+                readAt,
+                status,
+                history,
+                replicas,
+                reported,
+                court,
+                health,
+                channels,
+                money,
+                Optional.of(state),
+                shares);
     }
 }

@@ -3,7 +3,6 @@ package org.kingcobra.console;
 import static org.kingcobra.console.Html.fact;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;

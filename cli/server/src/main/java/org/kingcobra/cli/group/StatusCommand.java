@@ -309,7 +309,12 @@ public final class StatusCommand extends Subcommand {
             ServiceHealth health = ServiceHealth.read(client::call, names, Instant.now());
             GroupAuthority asked = new GroupAuthority(client);
             ConsoleSnapshot read = ConsoleSnapshot.ofHealth(
-                    client.groupId(), Optional.of(health.now()), record, health, Lookups.ifGoverning(asked::forecasts)).withReported(client.reportedReplicas());
+                            client.groupId(),
+                            Optional.of(health.now()),
+                            record,
+                            health,
+                            Lookups.ifGoverning(asked::forecasts))
+                    .withReported(client.reportedReplicas());
             return newest.parties().isEmpty()
                     ? read
                     : read.withParties(new PartyState(
