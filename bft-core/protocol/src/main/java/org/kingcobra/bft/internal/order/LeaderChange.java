@@ -120,7 +120,7 @@ final class LeaderChange {
     }
 
     /** On Q STOPs for a later regency or beyond: install it, and send STOPDATA to its leader. */
-    private void install() {
+    void install() {
         long regency = state.regencies.askedForBy(state.quorum());
         if (regency > state.regencies.installed() && regency >= state.regencies.stopped()) {
             state.install(regency);
