@@ -44,7 +44,7 @@ public enum CoreStatus implements Status {
     /**
      * The service threw an unexpected exception. The result contains the exception's class name, or
      * {@code java.lang.Error} for any error. The message and stack trace are in the replicas' logs. Failing to load a
-     * class stops the replica instead. A handler that hangs or runs out of memory ends with {@link #CIRCUIT_BREAKER_OPEN}.
+     * class stops the replica instead. A handler that hangs or runs out of memory or stack ends with {@link #CIRCUIT_BREAKER_OPEN}.
      *
      * <p>The command is rolled back, unless the service is a {@link StateMachine}. A state machine keeps its changes,
      * and {@link Reply#effective()} is then {@code true}.
@@ -144,7 +144,7 @@ public enum CoreStatus implements Status {
      */
     TIME_NOT_REACHED(51),
     /**
-     * The handler was not run, because it has hung or exhausted the heap for this client before, perhaps in this very request.
+     * The handler was not run, because it has hung or exhausted the heap or the stack before, perhaps in this very request.
      * The result names the handler. The service's next version lifts this circuit breaker, and so can the group's authority.
      */
     CIRCUIT_BREAKER_OPEN(52);

@@ -252,6 +252,18 @@ public class CircuitBreakerIT {
         Awaitility.await().atMost(LoopbackGroup.WAIT).until(() -> gauge.gauges().isEmpty());
     }
 
+    /** Java picks the serial collector on a small machine, and its counted loops would freeze the watchdog. */
+    @Test
+    void theLauncherGivesAReplicasLoopsSafepoints() throws IOException {
+        Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
+        assertTrue(Files.writeString(java, "#!/bin/sh\necho \"$@\"\n").toFile().setExecutable(true));
+        ProcessBuilder launcher = new ProcessBuilder("sh", "src/archive/bin/kingcobra", "replica");
+        launcher.environment().put("JAVA_HOME", folder.resolve("jdk").toString());
+        launcher.environment().put("KINGCOBRA_CLASS_DATA", "off");
+
+        assertTrue(Programs.run(0, launcher).contains("-XX:+UseCountedLoopSafepoints -XX:LoopStripMiningIter=1000"));
+    }
+
     @Test
     void anEmbeddedGroupStopsAndServesAgainWhenItIsReopened() throws IOException {
         anEmbeddedGroupSurvivesEachKindOfHandler("heap", Durability.ASYNC, "ListMonths");

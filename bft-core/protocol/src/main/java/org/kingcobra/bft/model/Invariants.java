@@ -66,14 +66,18 @@ public final class Invariants {
      * can continue. Otherwise this replica must stop, because others may have executed the command. The causes and the
      * suppressed exceptions count too.
      *
-     * @throws VirtualMachineError if the JVM has failed, as for a lack of memory
+     * @throws VirtualMachineError if the JVM has failed, as for a lack of memory or of stack
      * @throws LinkageError if a class has failed to load, link or initialize; the message names the class
      */
     public static void stopUnlessCommon(Throwable thrown) {
         List<Throwable> related = new ArrayList<>(List.of(thrown));
         for (int i = 0; i < related.size() && i < CAUSES_MAX; i++) {
             Throwable each = related.get(i);
-            if (each instanceof VirtualMachineError local && !isCommon(local)) {
+            // An overflow within a static initializer leaves that class unusable.
+            if (each instanceof VirtualMachineError local
+                    && !isCommon(local)
+                    && !(local instanceof StackOverflowError
+                            && unlinkedClass(local).isPresent())) {
                 throw local;
             } else if (each instanceof LinkageError named && named.getClass() == LinkageError.class) {
                 throw named;
@@ -107,8 +111,7 @@ public final class Invariants {
     }
 
     private static boolean isCommon(Throwable thrown) {
-        return thrown instanceof StackOverflowError
-                || (thrown instanceof OutOfMemoryError && IMPOSSIBLE_LENGTHS.contains(thrown.getMessage()));
+        return thrown instanceof OutOfMemoryError && IMPOSSIBLE_LENGTHS.contains(thrown.getMessage());
     }
 
     /** An invariant of the replica does not hold, which is a bug. The replica must stop. */

@@ -25,7 +25,8 @@ import org.kingcobra.bft.internal.storage.state.WorkMeter;
  * the work of the service with the lower tag comes first. That order is the same however the work is divided among readings.
  *
  * <p>The owners with due work share {@link #STEPS_MAX} equally. An owner begins work while it has some of its share left, so each
- * makes progress in every reading. The part that they leave goes to the owner that has spent least.
+ * makes progress in every reading. The part that they leave goes to the owner that has spent least. Each run costs at least so many
+ * steps that the budget ends at the {@link DueWorkPace}.
  *
  * <p>A service whose call fails or changes nothing is left out until the next reading, so that it holds up no other.
  */
@@ -66,14 +67,18 @@ final class DueWorkRunner {
 
     /** Runs due work until the budget ends. Then reports to every service the time up to which its work is done. */
     void runUntil(long nowMicros) {
+        long runStepsMin = Math.ceilDiv(
+                STEPS_MAX, env.state().pace.runsMax(env.state().configurations.at(sequence)));
+        int runs = 0;
         List<Next> due = dueAt(nowMicros);
+        env.meter().dueWork().begin();
         for (Optional<Next> next = choose(due); next.isPresent(); next = choose(due)) {
-            spent.merge(
-                    next.get().owner,
-                    run(next.get()) + LOOKUP_STEPS * env.services().count(),
-                    Long::sum);
+            long steps = run(next.get()) + LOOKUP_STEPS * env.services().count();
+            spent.merge(next.get().owner, Math.max(steps, runStepsMin), Long::sum);
+            runs++;
             due = dueAt(nowMicros);
         }
+        env.meter().dueWork().end(runs);
         long[] doneMicros = new long[env.services().count()];
         Arrays.fill(doneMicros, nowMicros);
         Lists.reverse(due).forEach(waiting -> doneMicros[waiting.position] = waiting.dueMicros - 1);

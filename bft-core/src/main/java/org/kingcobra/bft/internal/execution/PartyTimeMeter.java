@@ -25,6 +25,10 @@ public final class PartyTimeMeter {
         this.clockNanos = clockNanos;
     }
 
+    LongSupplier clockNanos() {
+        return clockNanos;
+    }
+
     /** Begins a piece of work. Nobody pays for the time since the last charge. */
     public void start() {
         startNanos = hasParties ? clockNanos.getAsLong() : 0;

@@ -26,6 +26,7 @@ public final class RequestMeter {
     private record Series(RequestKind kind, String service, List<RequestRecorder> recorders) {}
 
     private final PartyTimeMeter time;
+    private final DueWorkMeter dueWork;
     private final List<MetricsListener> listeners;
     private final Map<String, List<Series>> byRequest = new LinkedHashMap<>();
     private boolean isReplaying;
@@ -40,6 +41,11 @@ public final class RequestMeter {
     public RequestMeter(PartyTimeMeter time, List<MetricsListener> listeners) {
         this.time = time;
         this.listeners = listeners;
+        this.dueWork = new DueWorkMeter(time.clockNanos());
+    }
+
+    public DueWorkMeter dueWork() {
+        return dueWork;
     }
 
     PartyTimeMeter time() {

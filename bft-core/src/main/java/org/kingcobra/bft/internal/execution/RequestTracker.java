@@ -1,11 +1,14 @@
 package org.kingcobra.bft.internal.execution;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
@@ -34,14 +37,26 @@ final class RequestTracker {
     private long batch;
 
     private Supplier<List<Breaker>> declinedQueries = List::of;
+    private Consumer<Breaker> onQueryOverflow = query -> {};
+
+    private final CRC32C crc = new CRC32C();
+
+    /** The checksum of the request or timer that runs. The listeners of its events share it. */
+    private Optional<Long> cause = Optional.empty();
+
+    /** The breaker that would keep the running code from running. */
+    private Optional<Breaker> running = Optional.empty();
+
+    private Optional<Breaker> overflowed = Optional.empty();
 
     RequestTracker(WriteChecksum writes, OpenBreakers breakers) {
         this.writes = writes;
         this.breakers = breakers;
     }
 
-    void decline(Supplier<List<Breaker>> queries) {
+    void decline(Supplier<List<Breaker>> queries, Consumer<Breaker> onOverflow) {
         declinedQueries = queries;
+        onQueryOverflow = onOverflow;
     }
 
     void observe(HandlerObserver newObserver) {
@@ -54,12 +69,49 @@ final class RequestTracker {
 
     /** Runs the code of a service outside a command. */
     <T> T observed(Supplier<String> description, Supplier<T> code) {
-        observer.entered(Optional.empty(), description);
+        enter(Optional.empty(), description);
         try {
             return code.get();
         } finally {
-            observer.left();
+            leave();
         }
+    }
+
+    private void enter(Optional<Breaker> run, Supplier<String> description) {
+        running = run;
+        observer.entered(run, description);
+    }
+
+    /** No code of a service runs any more. */
+    void leave() {
+        running = Optional.empty();
+        cause = Optional.empty();
+        observer.left();
+    }
+
+    /** The running code has failed in a way that other replicas may not share. Little of the stack may be left. */
+    void failedLocally(Error error) {
+        if (error instanceof OutOfMemoryError) {
+            observer.exhaustedHeap();
+        } else if (error instanceof StackOverflowError && overflowed.isEmpty()) {
+            overflowed = running;
+        }
+    }
+
+    /** The error with which a batch ends after an overflow. It names the handler, if a breaker can cover the code that has failed. */
+    StackOverflowError blame(StackOverflowError error) {
+        leave();
+        return overflowed.isPresent() ? new HandlerOverflowError(overflowed.get(), error) : error;
+    }
+
+    /** Declines the running query or guard if it has overflowed the stack outside a batch. It has changed nothing, so the state is intact. */
+    boolean declinesAfter(Throwable thrown) {
+        Optional<Breaker> query = running.filter(run -> batch == 0 && ServiceFailure.isStackOverflow(thrown));
+        query.ifPresent(run -> {
+            leave();
+            onQueryOverflow.accept(run);
+        });
+        return query.isPresent();
     }
 
     /** Drops the writes since the last batch. A restored replica has not made them. */
@@ -77,6 +129,7 @@ final class RequestTracker {
     /** A handler begins. A forwarded request, such as one with a request id, replaces the name of the one that carries it. */
     void begin(String service, String name, Ordered command) {
         request = name;
+        setCause(Optional.of(command.payload()));
         admit(service, name, Optional.of(command.client()), () -> name + " (" + describe(command) + ")");
     }
 
@@ -84,13 +137,23 @@ final class RequestTracker {
     void beginDueWork(String service, Ordered reading) {
         String name = "the timers, expiries and migrations of the service " + service;
         request = name;
-        observer.entered(Optional.empty(), () -> name + " (" + describe(reading) + ")");
+        enter(Optional.empty(), () -> name + " (" + describe(reading) + ")");
     }
 
     /** The handler of a query begins, within a batch or between two. */
-    void beginQuery(String service, String name, ClientId reader) {
+    void beginQuery(String service, String name, ClientId reader, ByteString query) {
         request = name;
+        setCause(batch == 0 ? Optional.empty() : Optional.of(query));
         admit(service, name, Optional.of(reader), () -> name + " (a query of " + reader + ")");
+    }
+
+    /** Sets the bytes that tell the next runs from others of the same client. A client can only confuse its own requests. */
+    void setCause(Optional<ByteString> bytes) {
+        cause = bytes.map(content -> {
+            crc.reset();
+            crc.update(content.asReadOnlyByteBuffer());
+            return crc.getValue();
+        });
     }
 
     /**
@@ -99,7 +162,7 @@ final class RequestTracker {
      * @throws RefusedException if a circuit breaker is open for it, or if this replica declines it outside a batch
      */
     void admit(String service, String handler, Optional<ClientId> client, Supplier<String> description) {
-        Breaker run = new Breaker(batch, service, handler, client);
+        Breaker run = new Breaker(batch, service, handler, client, client.isPresent() ? cause : Optional.empty());
         Optional<Breaker> open = breakers.covering(run);
         if (open.isPresent()) {
             throw new RefusedException(
@@ -108,7 +171,8 @@ final class RequestTracker {
         } else if (batch == 0 && isDeclined(run)) {
             throw new RefusedException(CoreStatus.CIRCUIT_BREAKER_OPEN, CoreReason.QUERY_DECLINED.with());
         }
-        observer.entered(service.equals(CoreState.NAME) ? Optional.empty() : Optional.of(run), description);
+        Breaker next = batch == 0 ? run : breakers.escalated(run);
+        enter(service.equals(CoreState.NAME) ? Optional.empty() : Optional.of(next), description);
     }
 
     /** A query or a guard is declined for all clients, or each new key could restart the replica. Followers of events then poll. */
@@ -132,7 +196,7 @@ final class RequestTracker {
         events.forEach(event -> writes.add(event.topic().hashCode()).add(event.payload()));
         checksums.merge(request, writes.take(), WriteChecksum::extend);
         request = LIBRARY;
-        observer.left();
+        leave();
     }
 
     /** See {@link BatchOutcome#checksums}. */

@@ -1,9 +1,9 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.primitives.Ints;
 import java.lang.management.ManagementFactory;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;
@@ -34,6 +34,12 @@ public final class HandlerWatchdog implements HandlerObserver {
 
     /** A handler that waits, or whose time goes to the garbage collector, gets this multiple of the limit. */
     private static final int WAITING_FACTOR = 5;
+
+    /**
+     * All runs of one handler for one client in one batch get this multiple of the limit together. Otherwise a client could stop the
+     * group for hours, with requests that each stay below the limit.
+     */
+    private static final int BATCH_FACTOR = 30;
 
     private static final int FIRST_REPORT_SECONDS = 5;
     private static final int REPEAT_SECONDS = 60;
@@ -126,7 +132,10 @@ public final class HandlerWatchdog implements HandlerObserver {
     private final Owner owner;
     private final Logger log;
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
-    private final Map<Breaker, Usage> ofBatch = new HashMap<>();
+
+    /** The looks that have found each handler running for each client in the current batch. */
+    private final Multiset<Breaker> secondsInBatch = HashMultiset.create();
+
     private @Nullable ScheduledExecutorService timer;
     private @Nullable Running seen;
     private OptionalLong seenCpuNanos = OptionalLong.empty();
@@ -167,21 +176,22 @@ public final class HandlerWatchdog implements HandlerObserver {
     @Override
     public void exhaustedHeap() {
         RESERVE.set(null);
-        Optional.ofNullable(running.get()).ifPresent(now -> giveUp(now, "has exhausted the heap"));
+        Optional.ofNullable(running.get())
+                .ifPresent(now -> now.run().ifPresent(run -> giveUp(now, run, "has exhausted the heap")));
     }
 
     /** Gives up the running handler, if it is this one. Any thread may call this. */
     void giveUpIfRunning(Breaker run, String symptom) {
         Optional.ofNullable(running.get())
-                .filter(now -> now.run().equals(Optional.of(run)))
-                .ifPresent(now -> giveUp(now, symptom));
+                .filter(now -> now.run()
+                        .filter(own -> run.equals(own) || run.equals(own.forAllRequests()))
+                        .isPresent())
+                .ifPresent(now -> giveUp(now, run, symptom));
     }
 
-    private void giveUp(Running now, String symptom) {
-        if (!isStopped
-                && now.run().filter(run -> owner.limitFactor(run) > 0).isPresent()
-                && running.compareAndSet(now, GIVEN_UP)) {
-            owner.giveUp(now.run().orElseThrow(), symptom);
+    private void giveUp(Running now, Breaker run, String symptom) {
+        if (!isStopped && owner.limitFactor(run) > 0 && running.compareAndSet(now, GIVEN_UP)) {
+            owner.giveUp(run, symptom);
         }
     }
 
@@ -232,7 +242,10 @@ public final class HandlerWatchdog implements HandlerObserver {
         if (now == null || now == GIVEN_UP) {
             return;
         }
-        Usage used = usageOf(now);
+        double allowed = limit.seconds() * now.run().map(owner::limitFactor).orElse(0.0);
+        limitedSeconds += allowed > 0 ? 1 : 0;
+        now.run().filter(run -> run.batch() > 0).ifPresent(run -> countInBatch(now, run.forAllRequests(), allowed));
+        Usage used = ofSingleRun;
         if (++used.seconds
                 == 0) { // Most handlers end before the next look, and never load the classes that measure CPU time.
             return;
@@ -249,20 +262,19 @@ public final class HandlerWatchdog implements HandlerObserver {
                     used.seconds,
                     new HandlerStack(now.thread()));
         }
-        double allowed = limit.seconds() * now.run().map(owner::limitFactor).orElse(0.0);
-        limitedSeconds += allowed > 0 ? 1 : 0;
         if (allowed > 0
                 && used.seconds >= allowed
                 && (used.cpuSeconds >= allowed || used.seconds >= WAITING_FACTOR * allowed)) {
-            giveUp(now, "has run for " + used.seconds + " s");
+            giveUp(now, now.run().orElseThrow(), "has run for " + used.seconds + " s");
         }
     }
 
-    /** The runs of one handler for one client in one batch count together. Otherwise many short ones could stop the group for hours. */
-    private Usage usageOf(Running now) {
-        Optional<Breaker> inBatch = now.run().filter(run -> run.batch() > 0);
-        inBatch.ifPresent(run -> ofBatch.keySet().removeIf(other -> other.batch() != run.batch()));
-        return inBatch.map(run -> ofBatch.computeIfAbsent(run, _ -> new Usage()))
-                .orElse(ofSingleRun);
+    /** Replicas reach this limit in different runs, so their votes are equal only if they name no request. */
+    private void countInBatch(Running now, Breaker allRuns, double allowed) {
+        secondsInBatch.elementSet().removeIf(other -> other.batch() != allRuns.batch());
+        int seconds = secondsInBatch.add(allRuns, 1);
+        if (allowed > 0 && seconds >= BATCH_FACTOR * allowed) {
+            giveUp(now, allRuns, "has run for " + seconds + " s in total");
+        }
     }
 }

@@ -9,12 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
-import org.kingcobra.bft.internal.runtime.net.NetworkDriver;
+import org.kingcobra.bft.internal.execution.HandlerOverflowError;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.status.Breaker;
 
 /**
- * Restores a stored group although its last batches contain a handler that hangs or exhausts the heap.
+ * Restores a stored group although its last batches contain a handler that hangs, or exhausts the heap or the stack.
  *
  * <p>A group may be lost before it has agreed on a circuit breaker. No replica has answered that batch then, so the state ends
  * before it. The handler's thread is abandoned, and runs until the process ends.
@@ -70,13 +70,15 @@ public final class LimitedReplay implements HandlerWatchdog.Owner {
         Runnable replay = () -> {
             try {
                 result.complete(stored.restore(mounts, lastBatch, watchdog));
+            } catch (HandlerOverflowError overflow) {
+                giveUp(overflow.run(), "has overflowed the stack");
             } catch (Throwable thrown) {
                 result.completeExceptionally(thrown);
             }
         };
         watchdog.start(() -> {});
         try {
-            ServiceThread.ordinary(0, replay, NetworkDriver.NONE).start();
+            ServiceThread.deep(0, replay).start(); // The replicas may have run compiled code.
             return requireNonNull(Uninterruptibles.getUninterruptibly(result));
         } catch (ExecutionException e) {
             Throwable thrown = e.getCause() == null ? e : e.getCause();

@@ -16,6 +16,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.AgreedTime;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.node.replica.ClockVerdict;
@@ -161,7 +162,9 @@ public final class ReplicaClocks {
         ByteString reading = verdict.command(periodMicros());
         return replicas.stream()
                 .filter(ReplicaHandle::isRunning)
-                .map(replica -> replica.submitAsReplica(reading))
+                // A program with a manual clock expects each of its readings to do as much as it can.
+                .map(replica -> replica.submitAsReplica(
+                        periodNanos == 0 ? reading : CoreCommands.paced(reading, replica.dueRunsMax())))
                 .toList();
     }
 

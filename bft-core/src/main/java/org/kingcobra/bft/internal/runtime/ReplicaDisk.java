@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
@@ -109,15 +108,11 @@ public final class ReplicaDisk {
     }
 
     /** Returns when the file is on disk. Any thread may call this. */
-    void storeBreakers(ByteString file) {
+    void storeBreakers(ByteString file) throws IOException {
         if (folder.isEmpty()) {
             breakersInMemory = file;
-            return;
-        }
-        try {
+        } else {
             GroupFolder.replace(folder.get().resolve(BreakerRecord.FILE), file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -39,6 +39,11 @@ public interface ReplicaHandle {
     /** The times of its newest state. It never waits for the replica's thread. */
     StateTime stateTime();
 
+    /** How many timers and expiries it wants one clock reading to run at most; 0 for no limit. */
+    default int dueRunsMax() {
+        return 0;
+    }
+
     /** The sequence of the last executed batch. */
     long executed();
 

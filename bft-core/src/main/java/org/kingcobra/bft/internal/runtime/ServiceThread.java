@@ -6,6 +6,7 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -20,7 +21,7 @@ import org.kingcobra.bft.internal.runtime.net.NetworkDriver;
 
 /**
  * Runs one replica's services on a stack with {@value #STACK_BYTES_PER_BYTE} bytes for each byte of the largest
- * envelope. So a service can recurse over its input without an overflow. An overflow would not be deterministic,
+ * envelope. So a service can recurse over its input without an overflow. An overflow costs a circuit breaker's vote,
  * because a compiled call takes a fifth of the stack of an interpreted one. Only the used part of the stack takes
  * memory.
  */
@@ -30,6 +31,9 @@ public final class ServiceThread {
 
     /** Larger envelopes get a thread of their own, whose stack is given back at once. */
     private static final int ORDINARY_ENVELOPE_BYTES = 320 << 10;
+
+    /** A deep stack is twelve times an ordinary one, which holds in the interpreter what that one holds in compiled code. */
+    private static final int DEEP_EXTRA_ENVELOPE_BYTES = 11 * ORDINARY_ENVELOPE_BYTES;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -86,6 +90,25 @@ public final class ServiceThread {
         FutureTask<T> task = new FutureTask<>(execution::get);
         runOnLargeStack(Thread.currentThread().getThreadGroup(), replica, task, largest);
         return result(task);
+    }
+
+    /** Executes batches on a deep stack, and waits for that. */
+    static <T> T callOnDeepStack(int replica, Collection<DecidedBatch> batches, Supplier<T> execution) {
+        int largest =
+                batches.stream().mapToInt(ServiceThread::largestEnvelope).reduce(ORDINARY_ENVELOPE_BYTES, Math::max);
+        FutureTask<T> task = new FutureTask<>(execution::get);
+        runOnLargeStack(Thread.currentThread().getThreadGroup(), replica, task, largest + DEEP_EXTRA_ENVELOPE_BYTES);
+        return result(task);
+    }
+
+    /** A thread, not started, with a deep stack. */
+    static Thread deep(int replica, Runnable task) {
+        return thread(
+                NetworkDriver.NONE,
+                Thread.currentThread().getThreadGroup(),
+                replica,
+                task,
+                ORDINARY_ENVELOPE_BYTES + DEEP_EXTRA_ENVELOPE_BYTES);
     }
 
     /**

@@ -19,14 +19,17 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.status.Breaker;
@@ -128,6 +131,17 @@ class CircuitBreakerTest {
         assertEquals(List.of(), executor.breakers());
     }
 
+    /** Release 1 has signed and chained these bytes. */
+    @Test
+    void aBreakerWithoutARequestIsEncodedAsInRelease1() {
+        record OfRelease1(long batch, String service, String handler, Optional<ClientId> client) {}
+        ByteString stored = RecordCodec.of(OfRelease1.class)
+                .encode(new OfRelease1(1, "loans", "PlanLoan", Optional.of(ALICE.id())));
+
+        assertEquals(Optional.of(breaker("PlanLoan")), OpenBreakers.CODEC.tryDecode(stored));
+        assertEquals(stored, OpenBreakers.CODEC.encode(breaker("PlanLoan")));
+    }
+
     @Test
     void aBreakerForAllClientsCoversFastReadsToo() {
         startWithVersion(1);
@@ -165,7 +179,7 @@ class CircuitBreakerTest {
     @Test
     void aDeclinedQueryRunsOnlyInABatch() {
         startWithVersion(1);
-        executor.decline(() -> List.of(new Breaker(0, "loans", "Forecast", Optional.of(ALICE.id()))));
+        executor.decline(() -> List.of(new Breaker(0, "loans", "Forecast", Optional.of(ALICE.id()))), query -> {});
 
         assertEquals(BatchExecutor.DECLINED, forecast(BOB));
         assertTrue(run(BOB, NamedRequest.TAG, NamedRequest.payloadOf(new Forecast()))

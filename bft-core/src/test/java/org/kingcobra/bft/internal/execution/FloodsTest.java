@@ -65,7 +65,7 @@ class FloodsTest {
 
     record Large() implements Command<String> {}
 
-    record Recurse() implements Query<Integer> {}
+    record Crash() implements Query<Integer> {}
 
     record Ring(String room) implements Command<Integer> {}
 
@@ -91,8 +91,8 @@ class FloodsTest {
                 return 1;
             });
             service.command(Large.class, (large, call) -> "x".repeat(RESULT_BYTES));
-            service.query(Recurse.class, recurse -> {
-                throw new StackOverflowError();
+            service.query(Crash.class, crash -> {
+                throw new AssertionError("a bug");
             });
             service.command(Ring.class, (ring, call) -> {
                 call.publish(ring.room(), new Rang(1));
@@ -230,9 +230,9 @@ class FloodsTest {
     }
 
     @Test
-    void anUnorderedReadThatOverflowsTheStackCostsAWholeShare() {
+    void anUnorderedReadThatThrowsAnErrorCostsAWholeShare() {
         BatchExecutor executor = executor(ExecutionLimits.SEQUENTIAL);
-        assertTrue(executor.read(NamedRequest.TAG, NamedRequest.payloadOf(new Recurse()))
+        assertTrue(executor.read(NamedRequest.TAG, NamedRequest.payloadOf(new Crash()))
                 .is(CoreStatus.SERVICE_FAILED));
         assertEquals(EnvelopeWork.CLIENT_STEPS_MAX, executor.readSteps());
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,7 @@ import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A command that fails at all replicas is refused at all of them, and its reply reports the true effect. */
@@ -49,7 +51,7 @@ class ServiceFailureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"exception", "checked", "assertion", "invariant", "overflow", "impossible length"})
+    @ValueSource(strings = {"exception", "checked", "assertion", "invariant", "impossible length"})
     void aDeterministicFailureIsRefusedWithoutATrace(String what) {
         var before = harness.stateRoots().get("shelf");
         Throwable thrown = common(what).orElseThrow();
@@ -96,14 +98,35 @@ class ServiceFailureTest {
         assertThrows(OutOfMemoryError.class, () -> execute(command));
     }
 
+    /** Other replicas may have compiled the code, and need less stack. */
+    @ParameterizedTest
+    @CsvSource({"apply overflow, shelf", "apply wrapped overflow, shelf", "hear overflow, critic"})
+    void aStackOverflowIsNoResultAndNamesItsHandler(String command, String service) {
+        HandlerOverflowError error = assertThrows(HandlerOverflowError.class, () -> execute(command));
+
+        assertEquals(service, error.run().service());
+    }
+
+    @Test
+    void aReadThatOverflowsTheStackIsDeclined() {
+        BatchExecutor executor = harness.unwrap(BatchExecutor.class);
+        List<Breaker> declined = new ArrayList<>();
+        executor.decline(() -> declined, declined::add);
+
+        assertEquals(BatchExecutor.DECLINED, executor.read(Shelf.TAG, ByteString.copyFromUtf8("overflow")));
+
+        assertEquals(BatchExecutor.DECLINED, executor.read(Shelf.TAG, ByteString.EMPTY));
+        assertTrue(execute("a book").isDone());
+    }
+
     @Test
     @Tag("full")
-    void aStackOverflowInTheMiddleOfAChangeIsUndone() throws InterruptedException {
+    void aStackOverflowInTheMiddleOfAReadsChangeIsUndone() throws InterruptedException {
         Thread small = new Thread(
                 null,
                 () -> {
                     for (int deeper = 0; deeper < 300; deeper++) { // The overflow happens at another point each time.
-                        executeBelow(deeper, "recurse");
+                        assertEquals(BatchExecutor.DECLINED, readBelow(deeper));
                         assertEquals(
                                 Map.of(), harness.service(Shelf.class).numbers.view(), "after " + deeper);
                     }
@@ -115,11 +138,12 @@ class ServiceFailureTest {
         small.start();
         small.join();
         assertEquals(Optional.empty(), Optional.ofNullable(thrown.get()));
-        assertEquals(300, harness.failures().size());
     }
 
-    private Reply executeBelow(int calls, String text) {
-        return calls == 0 ? execute(text) : executeBelow(calls - 1, text);
+    private Reply readBelow(int calls) {
+        return calls == 0
+                ? harness.unwrap(BatchExecutor.class).read(Shelf.TAG, ByteString.copyFromUtf8("recurse"))
+                : readBelow(calls - 1);
     }
 
     @Test
@@ -138,7 +162,7 @@ class ServiceFailureTest {
 
     @Test
     void aReadThatFailsIsReportedWithTheNextBatch() {
-        Reply reply = harness.unwrap(BatchExecutor.class).read(Shelf.TAG, ByteString.copyFromUtf8("overflow"));
+        Reply reply = harness.unwrap(BatchExecutor.class).read(Shelf.TAG, ByteString.copyFromUtf8("assertion"));
         assertEquals(Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()), reply);
         execute("a book");
         assertEquals(1, harness.failures().size());
@@ -170,8 +194,7 @@ class ServiceFailureTest {
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("break the snapshot"));
 
         assertThrows(
-                StackOverflowError.class,
-                () -> account.unwrap(BatchExecutor.class).snapshot());
+                AssertionError.class, () -> account.unwrap(BatchExecutor.class).snapshot());
         var checkpoint = account.unwrap(BatchExecutor.class).checkpoint().image();
 
         assertThrows(
@@ -192,6 +215,12 @@ class ServiceFailureTest {
         }
         if (what.equals("wrapped memory")) {
             throw new IllegalStateException(new OutOfMemoryError("a test"));
+        }
+        if (what.endsWith("overflow") && !what.contains("hear") && !what.startsWith("initializer")) {
+            ServiceFailureTest.<RuntimeException>throwAnything(
+                    what.startsWith("wrapped")
+                            ? new IllegalStateException(new StackOverflowError())
+                            : new StackOverflowError());
         }
         if (what.equals("memory without a message")) {
             throw new OutOfMemoryError();
@@ -220,7 +249,6 @@ class ServiceFailureTest {
                     case "checked" -> new IOException("thrown without being declared, as in Kotlin");
                     case "assertion" -> new AssertionError("a bug");
                     case "invariant" -> new BrokenInvariantError("a bug");
-                    case "overflow" -> new StackOverflowError();
                     case "impossible length" ->
                         new IllegalStateException(new OutOfMemoryError("Requested array size exceeds VM limit"));
                     default -> null;
@@ -275,9 +303,6 @@ class ServiceFailureTest {
         public Reply apply(Ordered command, Context context) {
             String text = command.payload().toStringUtf8();
             texts.put(text, 1L);
-            if (text.equals("recurse")) {
-                return recurse(0);
-            }
             if (text.equals("go on for ever")) {
                 try {
                     work.spend(Long.MAX_VALUE / 2);
@@ -299,7 +324,7 @@ class ServiceFailureTest {
         @Override
         public Reply read(ByteString query) {
             fail(query.toStringUtf8());
-            return Reply.DONE;
+            return query.toStringUtf8().equals("recurse") ? recurse(0) : Reply.DONE;
         }
 
         @Override
@@ -343,7 +368,7 @@ class ServiceFailureTest {
         @Override
         public ByteString snapshot() {
             if (broken) {
-                throw new StackOverflowError();
+                throw new AssertionError("a bug");
             }
             return ByteString.copyFromUtf8("" + balance);
         }

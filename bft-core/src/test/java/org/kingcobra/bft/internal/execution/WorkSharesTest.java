@@ -43,8 +43,8 @@ class WorkSharesTest {
         @Override
         public Reply apply(Ordered command, Context context) {
             String what = command.payload().toStringUtf8();
-            if (what.equals("overflow")) {
-                throw new StackOverflowError();
+            if (what.equals("error")) {
+                throw new AssertionError("a bug");
             }
             for (int i = 0; i < 1_000 && what.equals("broadcast"); i++) {
                 context.broadcast(new Object());
@@ -146,11 +146,10 @@ class WorkSharesTest {
 
     /** Otherwise one envelope of such commands keeps a replica busy for hours. */
     @Test
-    void aCommandThatOverflowsTheStackTakesAllThatIsLeftOfItsClientsShare() {
+    void aCommandThatThrowsAnErrorTakesAllThatIsLeftOfItsClientsShare() {
         harness.expectingFailures();
-        RequestedOperation overflow = new RequestedOperation(1, ByteString.copyFromUtf8("overflow"));
-        ByteString envelope =
-                new EnvelopeSigner(ServiceHarness.groupId(), ALICE).sign(1, 1, List.of(overflow, overflow));
+        RequestedOperation error = new RequestedOperation(1, ByteString.copyFromUtf8("error"));
+        ByteString envelope = new EnvelopeSigner(ServiceHarness.groupId(), ALICE).sign(1, 1, List.of(error, error));
 
         List<Reply> replies = harness.order(envelope);
 

@@ -10,9 +10,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Identities;
@@ -48,6 +52,7 @@ class HandlerWatchdogTest {
 
     private final List<String> lines = new ArrayList<>();
     private final List<String> givenUp = new ArrayList<>();
+    private final List<Breaker> votes = new ArrayList<>();
     private long cpuNanos;
     private long cpuNanosPerSecond = 1_000_000_000;
     private double factor = 1;
@@ -60,6 +65,7 @@ class HandlerWatchdogTest {
 
         @Override
         public void giveUp(Breaker run, String symptom) {
+            votes.add(run);
             givenUp.add(run.handler() + " in batch " + run.batch() + " " + symptom);
         }
     }
@@ -141,18 +147,37 @@ class HandlerWatchdogTest {
     }
 
     @Test
-    void theRunsOfOneHandlerForOneClientCountTogetherWithinABatch() {
-        assertThrows(VirtualMachineError.class, () -> runBatchOfPlans(20, 2));
+    void eachRunIsTimedAlone() {
+        runBatchOfPlans(60, 3);
 
-        assertEquals(List.of("PlanLoan in batch 1 has run for 10 s"), givenUp);
+        assertEquals(List.of(), givenUp);
+        assertEquals(List.of(), lines);
+    }
+
+    @Test
+    void aClientThatHoldsUpOneBatchForMinutesIsGivenUpWithAllItsRequests() {
+        assertThrows(VirtualMachineError.class, () -> runBatchOfPlans(40, 8));
+
+        assertEquals(List.of("PlanLoan in batch 1 has run for 300 s in total"), givenUp);
+        assertEquals(Optional.empty(), votes.getFirst().request());
     }
 
     @Test
     void theTimeOfAHandlerStartsAnewInEachBatch() {
-        IntStream.range(0, 5).forEach(batch -> runBatchOfPlans(2, 2));
+        IntStream.range(0, 5).forEach(batch -> runBatchOfPlans(60, 3));
 
         assertEquals(List.of(), givenUp);
-        assertEquals(5, lines.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 4, true", "true, 4, false", "false, 1, false", "'', 4, false"})
+    void aJvmWhoseLoopsCanFreezeTheWatchdogIsToldTheOption(String hasSafepoints, String level, boolean isTold) {
+        Map<String, String> options =
+                Map.of("UseCompiler", "true", "UseCountedLoopSafepoints", hasSafepoints, "TieredStopAtLevel", level);
+
+        Optional<String> warning = SafepointCheck.warning(name -> options.getOrDefault(name, ""));
+
+        assertEquals(isTold, warning.orElse("").contains("-XX:+UseCountedLoopSafepoints"));
     }
 
     @Test
@@ -164,7 +189,7 @@ class HandlerWatchdogTest {
         factor = 10;
         executor.read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(70)));
 
-        assertEquals(70, watchdog.limitedSeconds());
+        assertEquals(71, watchdog.limitedSeconds());
     }
 
     @Test

@@ -5,8 +5,10 @@ import static org.kingcobra.sim.check.InvariantId.BREAKERS_ARE_AGREED;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +38,8 @@ import org.kingcobra.sim.report.Mark;
  * Lets some runs of a handler exceed their limit, and checks {@code breakers-are-agreed}.
  *
  * <p>An <i>endless</i> run exceeds every limit. A <i>borderline</i> run exceeds the first limit at random, also in a replay. The
- * replica then votes, ends its process, and starts again. A Byzantine replica finishes every run, and tells each voter that it has
+ * replica then votes, ends its process, and starts again. Some endless runs overflow the stack instead, and some come from a stored
+ * value, so that the next runs are endless too. A Byzantine replica finishes every run, and tells each voter that it has
  * voted too, has voted otherwise, has finished, or several of these. The authority rules when voters have waited for long, and only
  * if the premise of its command is true.
  */
@@ -44,6 +47,7 @@ final class RunawayHandlers implements Observer {
     private static final int RUNAWAYS_MAX = 6;
     private static final int ONE_IN_RUNS = 5;
     private static final int ONE_IN_QUERIES = 20;
+    private static final int ONE_IN_ENDLESS = 3;
 
     /** The authority looks at the group once in this many leader timeouts. */
     private static final int POLL_TIMEOUTS = 4;
@@ -71,6 +75,12 @@ final class RunawayHandlers implements Observer {
 
     /** The breakers of each batch that an honest replica has answered. */
     private final Map<Long, List<Breaker>> answered = new TreeMap<>();
+
+    /** The breakers of those batches, in their order. The workload has one handler, and lifts none. */
+    private final List<Breaker> opened = new ArrayList<>();
+
+    private final Set<Ruling> retries = new LinkedHashSet<>();
+    private boolean hasBadStoredValue;
 
     private Function<ClientId, Identity> authorityKeys = key -> {
         throw new IllegalStateException("the run has not begun");
@@ -102,6 +112,8 @@ final class RunawayHandlers implements Observer {
         double factor = node.breakers().limitFactor(run);
         if (kind == Kind.ENDLESS && factor == 0) {
             group.violate(BREAKERS_ARE_AGREED, replicaId, "it runs an endless handler without a limit: " + run);
+        } else if (kind == Kind.ENDLESS && isOneInEndless("overflow", run)) {
+            throw new StackOverflowError();
         } else if (kind == Kind.ENDLESS || (kind == Kind.BORDERLINE && factor == 1 && isSlow(replicaId, node, run))) {
             throw new Exceeded();
         }
@@ -109,13 +121,20 @@ final class RunawayHandlers implements Observer {
     }
 
     private Kind draw(Breaker run) {
+        boolean readsBadValue = hasBadStoredValue && run.batch() > 0;
         if (runawaysLeft == 0
                 || answered.containsKey(run.batch())
-                || random.below(run.batch() == 0 ? ONE_IN_QUERIES : ONE_IN_RUNS) > 0) {
+                || (!readsBadValue && random.below(run.batch() == 0 ? ONE_IN_QUERIES : ONE_IN_RUNS) > 0)) {
             return Kind.HARMLESS;
         }
         runawaysLeft--;
-        return run.batch() == 0 || random.below(3) == 0 ? Kind.ENDLESS : Kind.BORDERLINE;
+        boolean isEndless = readsBadValue || run.batch() == 0 || random.below(3) == 0;
+        hasBadStoredValue |= isEndless && isOneInEndless("stored value", run);
+        return isEndless ? Kind.ENDLESS : Kind.BORDERLINE;
+    }
+
+    private boolean isOneInEndless(String purpose, Breaker run) {
+        return run.batch() > 0 && group.random(purpose + " " + run.batch()).below(ONE_IN_ENDLESS) == 0;
     }
 
     /** A replica whose vote does not count is always slow. If it finished, it would be a faulty one until it heard of the breaker. */
@@ -173,6 +192,26 @@ final class RunawayHandlers implements Observer {
         } else if (!own.isEmpty()) {
             group.reach(Mark.BREAKER_OPENED);
         }
+        if (first == null) {
+            own.forEach(breaker -> checkScope(executed.replicaId(), breaker));
+        }
+    }
+
+    /** A handler's first breaker covers a request, a client's second covers that client, and the third covers everybody. */
+    private void checkScope(int replicaId, Breaker next) {
+        boolean isRight = switch (opened.size()) {
+            case 0 -> next.request().isPresent();
+            case 1 ->
+                next.client().isPresent()
+                        && next.request().isEmpty()
+                                == next.client().equals(opened.getFirst().client());
+            case 2 -> next.client().isEmpty();
+            default -> false;
+        };
+        if (!isRight) {
+            group.violate(BREAKERS_ARE_AGREED, replicaId, "it opens " + next + " after " + opened);
+        }
+        opened.add(next);
     }
 
     /** Each faulty replica picks its answers once for each voter and round, so that some voters never get its vote. */
@@ -244,7 +283,7 @@ final class RunawayHandlers implements Observer {
                 .toList();
         boolean isSplit = poll.votes().values().stream().distinct().count() > 1;
         if (answered.containsKey(poll.round().batch())) {
-            return answered.get(poll.round().batch()).isEmpty() ? Optional.of(poll.round()) : Optional.empty();
+            return isAnsweredIn(poll.round()) ? Optional.of(poll.round()) : Optional.empty();
         } else if (isSplit && silent.isEmpty()) {
             return poll.breaker().or(() -> Optional.of(poll.round()));
         }
@@ -252,7 +291,18 @@ final class RunawayHandlers implements Observer {
                 .filter(ruling -> silent.isEmpty() || kinds.get(ruling.breaker().orElseThrow()) == Kind.ENDLESS);
     }
 
+    /** Whether the answer to a batch has only the breakers of the rounds before this one. */
+    private boolean isAnsweredIn(Ruling round) {
+        long retried = retries.stream()
+                .filter(retry -> retry.batch() == round.batch() && retry.round() < round.round())
+                .count();
+        return answered.get(round.batch()).size() + retried <= round.round();
+    }
+
     private void approve(Ruling ruling, Configuration signers) {
+        if (ruling.breaker().isEmpty()) {
+            retries.add(ruling);
+        }
         Authority authority = signers.authority().orElseThrow();
         group.reach(Mark.BREAKER_RULED);
         for (ClientId key : authority.keys().subList(0, authority.threshold())) {

@@ -661,10 +661,11 @@ final class SimReplica {
         }
 
         @Override
-        public void storeBreakers(ByteString file) {
-            if (isAlive()) {
+        public boolean storeBreakers(ByteString file) {
+            if (isAlive() && disk.takesWrites()) {
                 disk.storeBreakers(file);
             }
+            return disk.takesWrites();
         }
 
         @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -28,6 +29,7 @@ import org.kingcobra.sim.random.RandomStream;
  */
 public final class RunawayWorkload extends SingleServiceWorkload {
     private static final RequestedOperation COUNT = TextOperations.operation("count");
+    private static final RequestedOperation COUNT_TOO = TextOperations.operation("count too");
     private static final RequestedOperation PING = TextOperations.operation("ping");
     private static final Reply PONG = Reply.done("pong");
     private static final int ONE_IN_READS = 4;
@@ -48,7 +50,7 @@ public final class RunawayWorkload extends SingleServiceWorkload {
 
     @Override
     Actor actor(int client, Size size, RandomStream random) {
-        return new Actor.Script(size, random, number -> COUNT) {
+        return new Actor.Script(size, random, number -> number % 2 == 0 ? COUNT : COUNT_TOO) {
             @Override
             public Optional<RequestedOperation> question() {
                 if (isDone() || random.below(ONE_IN_READS) > 0) {
@@ -103,12 +105,12 @@ public final class RunawayWorkload extends SingleServiceWorkload {
 
         @Override
         public Optional<Reply> apply(int service, Ordered command) {
-            return open.stream()
-                    .filter(each -> each.client().isEmpty())
+            CRC32C checksum = new CRC32C();
+            checksum.update(command.payload().toByteArray());
+            return open.reversed().stream() // The later of two that cover a command is the wider one.
+                    .filter(each -> each.client().stream().allMatch(command.client()::equals)
+                            && each.request().stream().allMatch(request -> request == checksum.getValue()))
                     .findFirst()
-                    .or(() -> open.stream()
-                            .filter(each -> each.client().equals(Optional.of(command.client())))
-                            .findFirst())
                     .map(each -> Reply.refused(
                             CoreStatus.CIRCUIT_BREAKER_OPEN,
                             CoreReason.BREAKER_OPEN.with(each.handler(), each.service(), each.batch())))

@@ -19,10 +19,13 @@ import org.kingcobra.bft.status.Breaker;
  * The open circuit breakers, as replicated state. A breaker enters at the start of its batch. From then on, checkpoints, state
  * transfers and recoveries carry it, and only a replay of that one batch needs its {@link Ruling}.
  *
- * <p>Each entry has cost the group a restart, so the table needs no limit of its own.
+ * <p>A handler's breakers {@linkplain #escalated escalate}, so the table holds only a few for each handler.
  */
 public final class OpenBreakers {
     public static final RecordCodec<Breaker> CODEC = RecordCodec.of(Breaker.class);
+
+    /** The last of these covers all clients. */
+    private static final int BREAKERS_OF_HANDLER_MAX = 3;
 
     /** @param version that of the service when the breaker opened */
     private record Entry(Breaker breaker, int version) {}
@@ -72,13 +75,34 @@ public final class OpenBreakers {
         return entries.isEmpty()
                 ? Optional.empty()
                 : entries.get(keyOf(run.forAllClients()))
+                        .or(() -> entries.get(keyOf(run.forAllRequests())))
                         .or(() -> entries.get(keyOf(run)))
                         .map(Entry::breaker);
     }
 
+    /**
+     * The breaker to open if this run does not end. A handler's first covers that request, because all callers of a gateway are one
+     * client. A client's second covers that client. The handler's third covers everybody, because the cause may be a stored value.
+     */
+    public Breaker escalated(Breaker run) {
+        if (entries.isEmpty()) {
+            return run;
+        }
+        String handler = keyOf(run.forAllClients());
+        List<Breaker> earlier = entries.view().subMap(handler, handler + Character.MAX_VALUE).values().stream()
+                .limit(BREAKERS_OF_HANDLER_MAX)
+                .map(Entry::breaker)
+                .toList();
+        if (earlier.size() + 1 >= BREAKERS_OF_HANDLER_MAX) {
+            return run.forAllClients();
+        }
+        return earlier.stream().anyMatch(each -> each.client().equals(run.client())) ? run.forAllRequests() : run;
+    }
+
     private static String keyOf(Breaker breaker) {
         return breaker.service() + "\n" + breaker.handler() + "\n"
-                + breaker.client().map(ClientId::toHex).orElse("");
+                + breaker.client().map(ClientId::toHex).orElse("")
+                + breaker.request().map(checksum -> "\n" + checksum).orElse("");
     }
 
     /** Lifts the breakers of this batch and of all earlier ones. */

@@ -30,14 +30,15 @@ import org.kingcobra.bft.status.Breaker;
 /**
  * One replica's part in the agreement on circuit breakers (docs/internals/protocol.md, "Circuit breakers").
  *
- * <p><b>Problem.</b> A handler that hangs or exhausts the heap stops every replica in the same batch, and again in each replay.
+ * <p><b>Problem.</b> A handler that hangs, or exhausts the heap or the stack, stops every replica in the same batch, and again in each replay.
  * Time and memory are local, so one replica may finish a handler that another gives up. Consensus cannot decide, because it waits
  * for that batch.
  *
  * <p><b>Steps.</b>
  *
  * <ol>
- *   <li>The shell gives a handler up. {@link #trip} stores a vote, and the process ends.
+ *   <li>The shell gives a handler up. {@link #trip} stores a vote, and the process ends. After an {@linkplain #onOverflow
+ *       overflow}, only the state is rebuilt.
  *   <li>After its restart, the replica sends its signed vote in each status period, and does not execute that batch.
  *   <li>It continues when it has a {@link Ruling}, or when f+1 voters have finished the batch, so that no unanimous vote can form.
  *   <li>It passes each ruling on to the peers whose stable checkpoint does not cover it.
@@ -94,6 +95,16 @@ public final class BreakerVoting {
     private Optional<Ruling> running = Optional.empty();
 
     private int retries;
+    private boolean needsDeepStack;
+
+    /** The sequence of the state with which this run has begun. */
+    private final long firstSequence;
+
+    /** A crash may have lost this replica's answers to the batches up to this one. */
+    private final long maybeAnsweredUpTo;
+
+    /** Whether the disk lacks the latest change of this object. */
+    private boolean isUnstored;
 
     BreakerVoting(
             ReplicaConfig config,
@@ -101,7 +112,8 @@ public final class BreakerVoting {
             OrderingReplica order,
             ReplayDivergenceCheck answers,
             Supplier<BatchExecutor> executor,
-            Supplier<Iterable<Integer>> peers) {
+            Supplier<Iterable<Integer>> peers,
+            long lastLogged) {
         this.config = config;
         this.io = io;
         this.order = order;
@@ -118,6 +130,8 @@ public final class BreakerVoting {
         vote = stored.vote();
         unlimited = new ArrayList<>(stored.unlimited());
         declined = new ArrayList<>(stored.declined());
+        firstSequence = executor.get().sequence();
+        maybeAnsweredUpTo = vote.filter(own -> own.batch() > firstSequence).isPresent() ? 0 : lastLogged;
         if (intact.isEmpty() && !file.isEmpty()) {
             io.damaged("has replaced the damaged file '" + BreakerRecord.FILE + "' in its folder");
             store();
@@ -147,6 +161,35 @@ public final class BreakerVoting {
         store();
     }
 
+    /** Whether the batch that runs gets a deeper stack, because this replica or another may have finished it with compiled code. */
+    public boolean needsDeepStack() {
+        return needsDeepStack;
+    }
+
+    /** On an overflow in the running batch: vote, or else use a deep stack next time. Returns false if neither is possible. */
+    boolean onOverflow(Breaker run) {
+        if (running.isPresent()) {
+            trip(run);
+        } else if (needsDeepStack) {
+            return false;
+        } else {
+            storeUnlimited(run.batch());
+        }
+        running = Optional.empty();
+        return true;
+    }
+
+    /** Whether a write has failed. The replica must then answer and execute nothing until {@link #retryStore} succeeds. */
+    boolean isUnstored() {
+        return isUnstored;
+    }
+
+    void retryStore() {
+        if (isUnstored) {
+            store();
+        }
+    }
+
     /** The queries that have hung outside a batch. This replica runs them only if they are ordered. */
     public List<Breaker> declinedQueries() {
         if (declined.isEmpty()) {
@@ -173,7 +216,8 @@ public final class BreakerVoting {
     }
 
     boolean allowsNextBatch() {
-        return vote.isEmpty() || vote.get().batch() != executor.get().sequence() + 1;
+        return !isUnstored
+                && (vote.isEmpty() || vote.get().batch() != executor.get().sequence() + 1);
     }
 
     /** The next batch is about to run. Returns the breakers that open with it. */
@@ -189,6 +233,11 @@ public final class BreakerVoting {
                         || answers.hasAnswered(batch, OpenBreakers.chain(state.chainHead(), breakers))
                 ? Optional.empty()
                 : Optional.of(new Ruling(historyId, configuration, batch, rounds, Optional.empty()));
+        // After one such batch, the rest of a replay is deep too. Otherwise each overflow would begin it again.
+        needsDeepStack = retries > 0
+                || (running.isPresent()
+                        ? batch <= maybeAnsweredUpTo
+                        : unlimited.stream().anyMatch(each -> each > firstSequence && each <= batch));
         return breakers;
     }
 
@@ -346,7 +395,8 @@ public final class BreakerVoting {
         store();
         peers.get().forEach(peer -> io.send(peer, new SignedRuling(signed.encode())));
         if (isContradiction && ruling.batch() <= executor.get().sequence()) {
-            throw new StaleExecutionException(ruling.batch());
+            throw new StaleExecutionException("it has executed batch " + ruling.batch()
+                    + " before it heard of the circuit breaker that the group has opened there");
         }
     }
 
@@ -358,7 +408,7 @@ public final class BreakerVoting {
 
     /** Ends the wait if it can, and otherwise repeats the vote. Returns whether only a newer state can end it. */
     boolean advance(long nowMicros) {
-        if (vote().isEmpty()) {
+        if (vote().isEmpty() || isUnstored) {
             return false;
         }
         Ruling own = vote().get();
@@ -382,7 +432,7 @@ public final class BreakerVoting {
     }
 
     private void store() {
-        io.storeBreakers(
+        isUnstored = !io.storeBreakers(
                 new BreakerRecord(historyId, rulings.after(0), vote, List.copyOf(unlimited), List.copyOf(declined))
                         .toFile());
     }

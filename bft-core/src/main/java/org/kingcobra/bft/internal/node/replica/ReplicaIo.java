@@ -1,12 +1,14 @@
 package org.kingcobra.bft.internal.node.replica;
 
 import com.google.protobuf.ByteString;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.HandlerOverflowError;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
@@ -37,6 +39,14 @@ public interface ReplicaIo {
         return execution.get();
     }
 
+    /** Executes answered batches once more, on a deep stack. They are neither logged nor counted again. */
+    default void repeat(Runnable execution, Collection<DecidedBatch> batches) {
+        execution.run();
+    }
+
+    /** A batch has ended with this error, and gets no answer now. */
+    default void overflowed(HandlerOverflowError error) {}
+
     /** Whether the last batch took so long that its replay might exceed the limit for a handler. */
     default boolean wasBatchSlow() {
         return false;
@@ -45,8 +55,8 @@ public interface ReplicaIo {
     /** The bytes of the last {@link #storeBreakers}; empty if there was none. */
     ByteString readBreakers();
 
-    /** Replaces the replica's {@link BreakerRecord}, and returns when that is on disk. It throws if it cannot. */
-    void storeBreakers(ByteString file);
+    /** Replaces the replica's {@link BreakerRecord}, and returns when that is on disk. Returns false if the disk is full or fails. */
+    boolean storeBreakers(ByteString file);
 
     /** Whether all replicas share this process, so that none can lie about a circuit breaker. */
     default boolean trustsPeers() {

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.node.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -11,11 +12,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.breaker.Ruling;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.Breaker;
 
@@ -83,6 +91,129 @@ class BreakerVotingTest {
         restart(1);
 
         assertAllContinue(1);
+    }
+
+    /** @param isEndless whether a deep stack overflows too */
+    private void overflowOn(boolean isEndless, int... replicas) {
+        IntStream.of(replicas)
+                .mapToObj(group::replica)
+                .forEach(replica -> replica.overflows = run -> run.batch() == BATCH
+                        && (isEndless || !replica.node().breakers().needsDeepStack()));
+    }
+
+    @Test
+    void anOverflowOnAllVotersOpensTheBreakerWithoutARestart() {
+        overflowOn(true, 0, 1, 2, 3);
+        group.ask(1);
+        group.pass(PAUSE_MICROS);
+
+        assertAllContinue(1);
+    }
+
+    @Test
+    void aReplicaThatAloneOverflowsAnswersAsTheOthersOnADeepStack() {
+        overflowOn(false, 3);
+        group.ask(1);
+        group.pass(PAUSE_MICROS);
+
+        assertAllContinue(0);
+    }
+
+    @Test
+    void aReplicaThatOverflowsEvenADeepStackStopsWithoutAnAnswer() {
+        overflowOn(true, 3);
+
+        assertThrows(StackOverflowError.class, () -> {
+            group.ask(1);
+            group.pass(PAUSE_MICROS);
+        });
+
+        assertFalse(group.replica(3).executed.contains(BATCH));
+    }
+
+    /** After a loss of power, all replicas interpret the code that they had compiled. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void anOverflowInTheReplayOfAnAnsweredBatchOpensNoBreaker(int percentOfUnsyncedBytes) {
+        group.ask(1);
+        IntStream.range(0, 4).forEach(id -> group.replica(id).crash(percentOfUnsyncedBytes));
+        overflowOn(false, 0, 1, 2, 3);
+        restart(0, 1, 2, 3);
+
+        assertAllContinue(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 10})
+    void aGroupInMemoryKeepsItsStateAfterAnOverflow(int batchesBefore) {
+        InMemoryGroup healthy = new InMemoryGroup(4);
+        InMemoryGroup overflowing = new InMemoryGroup(4);
+        for (InMemoryGroup each : List.of(healthy, overflowing)) {
+            IntStream.range(0, 4).forEach(id -> each.replica(id).start(Durability.MEMORY));
+            each.ask(batchesBefore);
+        }
+        IntStream.range(0, 4).forEach(id -> overflowing.replica(id).overflows = run -> run.batch() > batchesBefore);
+
+        overflowing.ask(1);
+        overflowing.pass(PAUSE_MICROS);
+
+        for (int id = 0; id < 4; id++) {
+            BatchExecutor state = overflowing.replica(id).node().executor();
+            assertEquals(batchesBefore + 1, state.sequence());
+            assertEquals(1, state.breakers().size());
+            assertEquals(
+                    healthy.replica(id).node().executor().stateRoots().get("counter"),
+                    state.stateRoots().get("counter"));
+        }
+    }
+
+    @Test
+    void aSlowBatchIsAnsweredOnlyWhenTheDiskHasTakenThatFact() {
+        for (int id = 0; id < 4; id++) {
+            group.replica(id).reportsSlowBatches = true;
+            group.replica(id).refusesBreakersFile = true;
+        }
+        group.ask(1);
+        group.pass(PAUSE_MICROS);
+        assertEquals(List.of(1L), group.replica(0).executed);
+        assertEquals(Optional.empty(), group.replica(0).node().order());
+
+        IntStream.range(0, 4).forEach(id -> group.replica(id).refusesBreakersFile = false);
+        group.pass(PAUSE_MICROS);
+
+        assertEquals(List.of(1L, BATCH), group.replica(0).executed);
+        assertAllContinue(0);
+    }
+
+    @Test
+    void aBatchRunsWithItsBreakerOnlyWhenTheDiskHasTakenTheRuling() {
+        hangOn(0, 1, 2, 3);
+        group.replica(0).refusesBreakersFile = true;
+        restart(0, 1, 2, 3);
+        assertEquals(BATCH - 1, group.replica(0).sequence());
+
+        group.replica(0).refusesBreakersFile = false;
+
+        assertAllContinue(1);
+    }
+
+    /** A handler that hangs again can end the process before the leader change of its restart is complete. */
+    @Test
+    void aSoleVoterContinuesAfterItHasLoggedOnlyItsStop() {
+        InMemoryGroup sole = new InMemoryGroup(1);
+        sole.replica(0).start(Durability.DURABLE);
+        sole.ask(1);
+        sole.replica(0).crash(100);
+        Vote stop = sole.membership()
+                .sign(0, sole.identity(0), SignedKind.STOP, sole.membership().slot(1, 0), Digest.ZERO);
+        sole.replica(0).read(Durability.DURABLE).orElseThrow().barrier().append(new LogRecord.Stopped(stop));
+        sole.replica(0).crash(100);
+
+        sole.replica(0).start(Durability.DURABLE);
+        sole.ask(1);
+        sole.pass(4 * PAUSE_MICROS);
+
+        assertEquals(2, sole.replica(0).sequence());
     }
 
     @Test

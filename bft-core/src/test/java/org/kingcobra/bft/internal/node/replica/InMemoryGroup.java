@@ -161,6 +161,8 @@ final class InMemoryGroup {
                                 && at.node().breakers().limitFactor(run.get()) == 1) {
                             at.node().giveUp(run.get());
                             throw new OutOfMemoryError();
+                        } else if (run.filter(at.overflows).isPresent()) {
+                            throw new StackOverflowError();
                         }
                     }
                 }));
@@ -285,6 +287,10 @@ final class InMemoryGroup {
         /** The runs of the handler that exceed the limit here. */
         Predicate<Breaker> exceedsLimit = run -> false;
 
+        /** The runs of the handler that overflow the stack here. */
+        Predicate<Breaker> overflows = run -> false;
+
+        boolean refusesBreakersFile;
         boolean reportsSlowBatches;
         boolean trustsPeers;
         ByteString breakersFile = ByteString.EMPTY;
@@ -411,8 +417,9 @@ final class InMemoryGroup {
         }
 
         @Override
-        public void storeBreakers(ByteString file) {
-            breakersFile = file;
+        public boolean storeBreakers(ByteString file) {
+            breakersFile = refusesBreakersFile ? breakersFile : file;
+            return !refusesBreakersFile;
         }
 
         @Override
