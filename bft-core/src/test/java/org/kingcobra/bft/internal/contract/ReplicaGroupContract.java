@@ -266,9 +266,10 @@ public abstract class ReplicaGroupContract extends CallersContract {
             assertEquals(
                     "99",
                     untyped(client).execute(Chronicle.TAG, Chronicle.calls(99)).text());
-            assertEquals(
-                    Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()),
-                    untyped(client).execute(Chronicle.TAG, Chronicle.calls(Long.MAX_VALUE)));
+            boolean hasBreakers = !contract.group.guarantees().engine().equals("bftsmart");
+            Reply reply = untyped(client).execute(Chronicle.TAG, Chronicle.calls(Long.MAX_VALUE));
+            assertTrue(!reply.effective()
+                    && reply.is(hasBreakers ? CoreStatus.CIRCUIT_BREAKER_OPEN : CoreStatus.SERVICE_FAILED));
             assertEquals(
                     "0",
                     untyped(client)

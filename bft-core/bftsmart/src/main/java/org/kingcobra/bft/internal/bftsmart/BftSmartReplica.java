@@ -82,6 +82,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
                         this::checkOrdered,
                         mounts,
                         ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes, /* isOnDisk= */ false))
+                .withoutBreakers()
                 .observedBy(watchdog);
         watchdog.start(() -> {});
         this.verified = CacheBuilder.newBuilder()
