@@ -296,7 +296,7 @@ final class RunawayHandlers implements Observer {
         long retried = retries.stream()
                 .filter(retry -> retry.batch() == round.batch() && retry.round() < round.round())
                 .count();
-        return answered.get(round.batch()).size() + retried <= round.round();
+        return answered.getOrDefault(round.batch(), List.of()).size() + retried <= round.round();
     }
 
     private void approve(Ruling ruling, Configuration signers) {
