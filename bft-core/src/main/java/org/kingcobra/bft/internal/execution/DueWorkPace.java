@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.execution;
 
-import com.google.protobuf.UnknownFieldSet;
-import java.util.List;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
@@ -13,9 +11,6 @@ import org.kingcobra.bft.membership.Configuration;
  * work"). Steps do not count a handler's computation, so the voters state what they have {@linkplain DueWorkMeter measured}.
  */
 final class DueWorkPace {
-    /** The field of a {@link ClockReading} with the number of runs. It is absent if the signer asks for no limit. */
-    private static final int FIELD = 5;
-
     /** The latest number of each replica that has asked for a limit, by its id. */
     private final ReplicatedMap<Long, Long> wanted;
 
@@ -23,17 +18,8 @@ final class DueWorkPace {
         wanted = space.map("due-work-pace", Codec.LONG, Codec.LONG);
     }
 
-    static ClockReading.Builder ask(ClockReading.Builder reading, int runsMax) {
-        return reading.setUnknownFields(UnknownFieldSet.newBuilder()
-                .addField(
-                        FIELD,
-                        UnknownFieldSet.Field.newBuilder().addVarint(runsMax).build())
-                .build());
-    }
-
     void onReading(long voter, ClockReading reading) {
-        List<Long> stated = reading.getUnknownFields().getField(FIELD).getVarintList();
-        long runsMax = stated.isEmpty() ? 0 : stated.getLast();
+        long runsMax = reading.getDueRunsMax();
         if (runsMax > 0 && runsMax != of(voter)) {
             wanted.put(voter, runsMax);
         } else if (runsMax <= 0 && wanted.get(voter).isPresent()) {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
@@ -81,6 +82,9 @@ public final class GroupLauncher implements Replicas.Launcher {
         try {
             group.bootstrap();
             return group;
+        } catch (ClientException e) {
+            group.close();
+            throw e;
         } catch (CompletionException e) {
             group.close();
             throw new GroupStartException(
