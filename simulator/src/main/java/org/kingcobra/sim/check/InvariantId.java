@@ -53,7 +53,7 @@ public enum InvariantId {
     EVENTS_IN_ORDER("a listener hears each event of its topic once and in order, from its start on"),
     PEER_BUDGETS("a replica pauses a peer that floods it, and never a correct one"),
     BREAKERS_ARE_AGREED(
-            "correct replicas open the same circuit breakers in each batch, and none runs an endless handler without a limit"),
+            "correct replicas open the same circuit breakers in each batch, these escalate, and none runs an endless handler without a limit"),
     NO_GAIN_BY_DELAY("an honest participant that acts within its running time gets what the rules promise"),
     LEADER_SHARE("with timely links, faulty replicas lead for at most their share of the time, plus a margin"),
     RUNNING_TIME("running time exceeds the time with a working quorum by at most 90 s for each outage"),

@@ -147,9 +147,9 @@ class GroupClientNoticesTest {
         answerRead(3, 5, 5, "false");
         IntStream.range(0, 100).forEach(second -> group.timers.remove(0).run());
         answerRead(0, 5, 5, "true");
+        assertEquals(0, group.submitted.size()); // The next answer outvotes replica 3, and so leads to a challenge.
         answerRead(1, 5, 5, "true");
         assertEquals("true", reply.getNow(Reply.DONE).text());
-        assertEquals(0, group.submitted.size());
     }
 
     @ParameterizedTest

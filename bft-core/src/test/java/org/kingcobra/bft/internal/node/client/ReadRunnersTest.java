@@ -2,12 +2,15 @@ package org.kingcobra.bft.internal.node.client;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,6 +53,7 @@ class ReadRunnersTest {
     private final PriorityQueue<Arrival> arrivals = new PriorityQueue<>(Comparator.comparingLong(Arrival::micros));
     private final int[] queries = new int[4];
     private final Set<Integer> blamed = new TreeSet<>();
+    private final List<RequestedOperation> ordered = new ArrayList<>();
     private Consumer<SendRead<?>> odd = this::answerCorrectly;
     private long roundTripMicros = 1_000;
     private long nowMicros;
@@ -103,6 +107,10 @@ class ReadRunnersTest {
                 replica.accept(read);
             } else if (effect instanceof ClientEffect.Blame<String> blame) {
                 blamed.add(blame.fault().replica());
+            } else if (effect instanceof ClientEffect.Send<String> send && !blamed.isEmpty()) {
+                ordered.addAll(send.operations());
+            } else if (effect instanceof ClientEffect.Repeat || effect instanceof ClientEffect.Resend) {
+                assertFalse(ordered.isEmpty(), "only a challenge stays unanswered");
             } else {
                 assertEquals(
                         "true",
@@ -171,6 +179,7 @@ class ReadRunnersTest {
         assertEquals(5 * roundTripMicros, read(1, 4), "one read takes a second round trip");
         assertKeepsItsRate(1);
         assertEquals(claimsNewerState ? Set.of() : Set.of(ODD), blamed);
+        assertEquals(claimsNewerState ? 0 : 2, ordered.size(), "one challenge and one report");
     }
 
     @ParameterizedTest
