@@ -42,6 +42,22 @@ class BomTest {
         assertEquals(texts(ROOT, element), texts(BOM, element));
     }
 
+    /** The profile {@code platforms} builds that application. Without JUnit's BOM, its launcher refuses to start. */
+    @Test
+    void anApplicationDeclaresJqwikFirstAndImportsTheBomOfJunitAsTheGuideSays()
+            throws XPathExpressionException, IOException {
+        Path application = ROOT.resolve("cli/launcher/platforms/src/it/newcomer");
+        List<String> artifacts = texts(application, "dependencies/dependency/artifactId");
+        String imported = texts(application, "dependencyManagement/dependencies/dependency")
+                .getFirst();
+        String guide = Files.readString(ROOT.resolve("docs/how-to/test-a-service.md"));
+
+        assertEquals(List.of("jqwik", "junit-jupiter"), artifacts.subList(artifacts.size() - 2, artifacts.size()));
+        assertEquals(
+                "org.junit junit-bom " + texts(ROOT, "properties/junit.version").getFirst() + " pom import", imported);
+        assertTrue(guide.replaceAll("(\\s|</?\\w+>)+", " ").contains(imported));
+    }
+
     @Test
     void theExampleProjectImportsThisVersion() throws XPathExpressionException, IOException {
         Path example = ROOT.resolve("docs/examples/project");
