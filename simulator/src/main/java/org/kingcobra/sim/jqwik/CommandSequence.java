@@ -106,8 +106,8 @@ public final class CommandSequence {
     }
 
     /**
-     * Runs this sequence, and checks the invariants. After its last try, the jqwik property warns about each type of
-     * request that never succeeded and each listener or timer that never ran, and fails if no command succeeded.
+     * Runs this sequence, and checks the invariants. After its last try, the jqwik property searches longer for each command,
+     * listener and timer that has never run to its end. It fails if one remains, unless that is declared as untested.
      *
      * @throws AssertionError if an invariant is violated; the message contains the shrunk case
      */
@@ -115,7 +115,7 @@ public final class CommandSequence {
         stage.run(seed, number);
         // jqwik runs coverage checks after the last try. Their label needs a value
         // (findings/jqwik-coverage-needs-a-collected-value.sh).
-        Statistics.label("sequences").collect("passed").coverage(_ -> stage.finish());
+        Statistics.label("sequences").collect("passed").coverage(_ -> stage.finish(seed));
     }
 
     @Override

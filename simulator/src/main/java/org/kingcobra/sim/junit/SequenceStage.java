@@ -2,8 +2,11 @@ package org.kingcobra.sim.junit;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Splitter;
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,7 +26,7 @@ import org.kingcobra.sim.workload.Workload;
 public final class SequenceStage {
     static final String REPLAY_PREFIX = "sequence:";
 
-    private static final Pattern REPLAY = Pattern.compile(REPLAY_PREFIX + "(-?\\d{1,19}):(\\d{1,9})");
+    private static final Pattern REPLAY = Pattern.compile(REPLAY_PREFIX + "(-?\\d{1,19}):(\\d{1,9})(?::(.+))?");
     private static final int PROCESSES = 4;
 
     /** Loading the classes again costs more than a sequence, so only some sequences reset static fields at each start. */
@@ -31,10 +34,21 @@ public final class SequenceStage {
 
     private static final int FRESH_SEARCHES = 50;
 
+    /** The search for code that has never run has five times the default effort, whatever the test's own size is. */
+    private static final int LONGER_SEQUENCES_MAX = 1_000;
+
+    private static final int LONGER_REQUESTS_MAX = 80_000;
+
+    /** Code that was hard to reach needs more than one run, so that search stops only after a multiple of this many sequences. */
+    private static final int LONGER_ROUND = 50;
+
     private final Sim sim;
     private final Optional<ProcessIsolation> processes;
     private final CommandTally tally;
     private boolean isFinished;
+    private int lastNumber;
+    /** What the longer search is after; empty before it. It is part of a replay string, because it changes the sequences. */
+    private Set<String> wanted = Set.of();
 
     SequenceStage(Sim sim, Optional<ProcessIsolation> processes, CommandTally tally) {
         this.sim = sim;
@@ -67,23 +81,38 @@ public final class SequenceStage {
     }
 
     /**
-     * Ends a test whose sequences have all passed, and warns of each request that never succeeded and of each
-     * listener or timer that never ran. Only the first call counts.
+     * Ends a test whose sequences have all passed, and warns of each query that never succeeded. Only the first call counts.
      *
-     * @throws AssertionError if no command of the clients has succeeded
+     * @throws AssertionError if a command, listener or timer never runs to its end, even in a longer search
      */
-    public void finish() {
+    public void finish(long seed) {
         if (!isFinished) {
             isFinished = true;
-            tally.requireSuccess()
+            searchLonger(seed);
+            tally.requireAllHandlers()
                     .forEach(line -> System.getLogger(Sim.class.getName()).log(System.Logger.Level.WARNING, line));
+        }
+    }
+
+    /** Runs further sequences while a command, listener or timer has never run to its end. Only the first call counts. */
+    void searchLonger(long seed) {
+        if (!wanted.isEmpty()) {
+            return;
+        }
+        wanted = tally.wanted();
+        long requestsMax = tally.requestCount() + LONGER_REQUESTS_MAX;
+        for (int count = 0; count < LONGER_SEQUENCES_MAX && tally.requestCount() < requestsMax; count++) {
+            if (count % LONGER_ROUND == 0 && tally.wanted().isEmpty()) {
+                return;
+            }
+            run(seed, lastNumber + 1);
         }
     }
 
     void runExamples() {
         int number = 0;
         for (Sim.Example example : sim.examples()) {
-            fresh().runExample("example " + ++number, example.clients(), example.steps());
+            fresh().runExample("example " + ++number, example.clients(), example.steps(), tally);
         }
     }
 
@@ -92,6 +121,7 @@ public final class SequenceStage {
         checkArgument(parts.matches(), "expected a replay string such as sequence:1:7, got %s", replay);
         long seed = Long.parseLong(parts.group(1));
         int number = Integer.parseInt(parts.group(2));
+        wanted = parts.group(3) == null ? Set.of() : Set.copyOf(Splitter.on(',').splitToList(parts.group(3)));
         check(fresh(), seed, number, "");
         run(seed, number);
     }
@@ -103,6 +133,7 @@ public final class SequenceStage {
      * @throws AssertionError with the shrunk case, if the sequence violates an invariant
      */
     public void run(long seed, int number) {
+        lastNumber = Math.max(lastNumber, number);
         Optional<Sequences.Failure> failure = find(reusing(number % RELOADING_EVERY == 1), seed, number);
         if (failure.isEmpty()) {
             return;
@@ -131,18 +162,19 @@ public final class SequenceStage {
     @SuppressWarnings("IllegalCatch") // The test's own code runs in there.
     private Optional<Sequences.Failure> find(Sequences sequences, long seed, int number) {
         try {
-            return sequences.run(seed, number, sim.faultKinds(), tally);
+            return sequences.run(seed, number, wanted, sim.faultKinds(), tally);
         } catch (RuntimeException | Error e) {
             throw new AssertionError("sequence " + number + " was stopped by " + e + replayLine(seed, number), e);
         }
     }
 
-    private static AssertionError error(Sequences.Failure failure, long seed, int number, String note) {
+    private AssertionError error(Sequences.Failure failure, long seed, int number, String note) {
         return new AssertionError("sequence " + number + " " + failure.shrink() + note + replayLine(seed, number));
     }
 
-    private static String replayLine(long seed, int number) {
-        return "\nreplay: @SimTest(replay = \"" + REPLAY_PREFIX + seed + ":" + number + "\")";
+    private String replayLine(long seed, int number) {
+        String aim = wanted.isEmpty() ? "" : ":" + String.join(",", new TreeSet<>(wanted));
+        return "\nreplay: @SimTest(replay = \"" + REPLAY_PREFIX + seed + ":" + number + aim + "\")";
     }
 
     private boolean hasStaticState() {

@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
@@ -42,6 +43,7 @@ public final class Draw {
     private final List<List<ValuePart>> calls = new ArrayList<>();
     private @Nullable Object lastOfAnyRequest;
     private int number;
+    private boolean hasShownClient;
 
     Draw(RandomStream random, int client, GeneratorContext context) {
         this.random = random;
@@ -90,7 +92,7 @@ public final class Draw {
      * @return the identity, with which the generator can sign documents that the service verifies
      */
     public Identity identity() {
-        return ServiceWorkload.client(client);
+        return ServiceWorkload.client(clientNumber());
     }
 
     /**
@@ -99,6 +101,7 @@ public final class Draw {
      * @return its zero-based index in {@link #clients()}
      */
     public int clientNumber() {
+        hasShownClient = true;
         return client;
     }
 
@@ -138,6 +141,7 @@ public final class Draw {
      * @return the count, which is 0 for the client's first request
      */
     public int number() {
+        hasShownClient = true;
         return number;
     }
 
@@ -168,6 +172,7 @@ public final class Draw {
      * @return an unmodifiable list, oldest first
      */
     public <T> List<T> answers(Class<T> type) {
+        hasShownClient = true;
         return answers.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
@@ -254,6 +259,13 @@ public final class Draw {
 
     boolean isLastOfAnyRequest(Object request) {
         return request.equals(lastOfAnyRequest);
+    }
+
+    /** The generator's next request; empty unless it is from {@link #anyRequest}, and was chosen without regard to the client. */
+    Optional<Object> forAnyClient(Function<Draw, Object> generator) {
+        hasShownClient = false;
+        lastOfAnyRequest = null;
+        return Optional.of(generator.apply(this)).filter(request -> isLastOfAnyRequest(request) && !hasShownClient);
     }
 
     void count() {

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.service;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
@@ -47,6 +49,7 @@ final class RecordText implements OperationText {
 
     private final Map<Integer, String> serviceNames = new TreeMap<>();
     private final Map<Integer, List<RecordCodec<?>>> requestsByTag = new TreeMap<>();
+    private final Map<Integer, Map<String, Declaration>> collectionsByTag = new TreeMap<>();
     private final Map<String, Declaration> requests = new TreeMap<>();
     /** An event need not be declared, but it often has the type of a timer, an answer or a value. */
     private final Map<String, RecordCodec<?>> types = new TreeMap<>();
@@ -66,6 +69,10 @@ final class RecordText implements OperationText {
                 } else if (declaration.kind() == Kind.COMMAND || declaration.kind() == Kind.QUERY) {
                     requests.put(declaration.name(), declaration);
                     own.put(declaration.name(), declaration.type());
+                } else if (declaration.kind() == Kind.MAP || declaration.kind() == Kind.CELL) {
+                    collectionsByTag
+                            .computeIfAbsent(mount.tag(), _ -> new TreeMap<>())
+                            .put(declaration.name(), declaration);
                 }
             }
             serviceNames.put(mount.tag(), mount.name());
@@ -88,6 +95,17 @@ final class RecordText implements OperationText {
 
     List<RecordCodec<?>> requestsOf(Mount mount) {
         return requestsByTag.getOrDefault(mount.tag(), List.of());
+    }
+
+    List<RecordCodec<?>> commandsOf(Mount mount) {
+        return requestsOf(mount).stream()
+                .filter(type -> requireNonNull(requests.get(type.name())).kind() == Kind.COMMAND)
+                .toList();
+    }
+
+    /** The maps and cells of a mount, by their names. */
+    Map<String, Declaration> collectionsOf(Mount mount) {
+        return collectionsByTag.getOrDefault(mount.tag(), Map.of());
     }
 
     private static Optional<NamedRequest> named(RequestedOperation operation) {

@@ -7,17 +7,15 @@ import java.time.Instant;
 import java.time.chrono.ChronoLocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.util.EpochMicros;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
@@ -39,12 +37,15 @@ final class SequenceGenerator {
     private static final int LONG_EVERY = 50;
 
     private static final int LONG_LENGTH = 1_400;
+
+    /** Readings and votes cost several times as much as other requests, and they matter only deep in a workflow. */
+    private static final int PARTICIPANTS_DIVISOR = 4;
+
     private static final int MIX_LENGTH_MAX = 100;
     private static final int RESTARTS = 5;
     private static final int ONE_IN_DELAYED = 8;
     private static final int SAMPLES = 300;
-    private static final int PURSUIT_TRIES = 24;
-    private static final int ONE_IN_ABANDONED = 6;
+    private static final int ONE_IN_DISTURBED = 5;
 
     /** Simulated participants act after one request in this many. In some runs they are rare, so that their deadlines pass. */
     private static final List<Integer> ONE_IN_ACTS = List.of(2, 3, 5, 10, 40);
@@ -52,7 +53,7 @@ final class SequenceGenerator {
     /** How many turns in a row participants get, if they want them. An alarm needs several rounds of readings. */
     private static final List<Integer> TURNS_IN_A_ROW = List.of(1, 1, 1, 2, 6);
 
-    /** A workflow or a series of turns that has begun may exceed the budget by this many requests. */
+    /** A series of turns that has begun may exceed the budget by this many requests. */
     private static final int OVERDRAFT = 30;
 
     /** How many jumps of time in four are outages. */
@@ -75,8 +76,7 @@ final class SequenceGenerator {
     private final Map<Class<?>, List<Send>> commands = new LinkedHashMap<>();
 
     private int budget;
-    /** The requests that {@link #pursue} has added. */
-    private int pursued;
+    private Set<FaultKind> faults = Set.of();
 
     /** Continues a run, and knows all answers that it has had. */
     SequenceGenerator(ServiceSim<?> test, SequenceRun run, long seed) {
@@ -96,15 +96,24 @@ final class SequenceGenerator {
     static Size sizeOf(ServiceSim<?> test, long seed, int number) {
         RandomStream random = RandomStream.named(seed, "size");
         int clients = random.pick(CLIENTS);
-        // Readings and votes cost several times as much as the requests that they replace, which are mostly refused.
-        int longLength = test.participants().isEmpty() ? LONG_LENGTH : LONG_LENGTH / 2;
-        return new Size(clients, (number % LONG_EVERY == 0 ? longLength : random.pick(LENGTHS)) / clients, 1);
+        int length = number % LONG_EVERY == 0 ? LONG_LENGTH : random.pick(LENGTHS);
+        return new Size(clients, (test.participants().isEmpty() ? length : length / PARTICIPANTS_DIVISOR) / clients, 1);
+    }
+
+    /** Begins the sequence, in which {@code RESTART} allows restarts, and {@code CLIENT} allows duplicated commands. */
+    SequenceGenerator begin(Set<FaultKind> allowed) {
+        faults = allowed;
+        if (!test.participants().isEmpty()) {
+            advanceTo(ScalarGenerator.SECOND_MICROS); // The court refuses a case before the first clock reading.
+        }
+        return this;
     }
 
     /** @param isFixed whether the test has chosen that size. Participants then add at most one long sequence to it */
-    void generate(int requestsEach, boolean isFixed, Set<FaultKind> faults) {
+    void generate(int requestsEach, boolean isFixed) {
         int length = requestsEach * draws.size();
-        budget = length + (isFixed ? LONG_LENGTH : 0);
+        int first = spent() - run.actResults().size();
+        budget = run.actResults().size() + length + (isFixed ? LONG_LENGTH : 0);
         int upgradeAt = test.isUpgraded() ? random.below(Math.max(1, length)) : -1;
         int mixLength = random.pick(List.of(0, length, length / 3));
         mixLength = length > MIX_LENGTH_MAX ? MIX_LENGTH_MAX : mixLength;
@@ -116,12 +125,7 @@ final class SequenceGenerator {
         List<Integer> oneInActs = test.participants().stream()
                 .map(each -> random.pick(ONE_IN_ACTS))
                 .toList();
-        boolean pursues = !oneInActs.isEmpty() && random.below(4) > 0;
-        if (!oneInActs.isEmpty()) {
-            run.apply(new Advance(
-                    ScalarGenerator.SECOND_MICROS)); // The court refuses a case before the first clock reading.
-        }
-        for (int turn = 0; turn < length && spent() < budget && !run.hasFailed(); turn++) {
+        for (int turn = first; turn < length && spent() < budget && !run.hasFailed(); turn++) {
             if (mixLength > 0 && turn % mixLength == 0) {
                 context.varyRequestMix();
             }
@@ -141,9 +145,6 @@ final class SequenceGenerator {
                         .toList());
             }
             request(active);
-            if (pursues) {
-                pursue();
-            }
             if (faults.contains(FaultKind.CLIENT) && random.below(oneInDuplicates) == 0) {
                 duplicate();
             }
@@ -153,7 +154,7 @@ final class SequenceGenerator {
     }
 
     private int spent() {
-        int requests = pursued + run.actResults().size();
+        int requests = run.actResults().size();
         for (Draw draw : draws) {
             requests += draw.number();
         }
@@ -176,67 +177,52 @@ final class SequenceGenerator {
         }
     }
 
-    /**
-     * Continues the workflow that the last command has advanced. Sensors and arbiters typically act only
-     * after several commands of different clients, which independent requests rarely complete. So this method lets all clients
-     * try further generated requests, and goes on for as long as commands of new types succeed. Participants may act after each.
-     */
-    private void pursue() {
-        if (!(Iterables.getLast(run.steps()) instanceof Send last) || !tookEffect(last)) {
+    /** A request about the entries in focus; empty if the test's generator has more to say than which requests to leave out. */
+    Optional<Object> drawForAnyClient(int client, RecordCodec<?> type, Focus focus) {
+        context.aim(type, focus);
+        Optional<Object> request = draws.get(client).forAnyClient(test::generate);
+        context.stopAiming();
+        return request;
+    }
+
+    ServiceSim<?> test() {
+        return test;
+    }
+
+    SequenceRun run() {
+        return run;
+    }
+
+    int requestsOf(int client) {
+        return draws.get(client).number();
+    }
+
+    void countRequestOf(int client) {
+        draws.get(client).count();
+    }
+
+    /** Sometimes restarts or upgrades the replica. */
+    void disturbReplica() {
+        if (random.below(ONE_IN_DISTURBED) > 0) {
             return;
-        }
-        Set<Class<?>> done = new LinkedHashSet<>(List.of(last.request().getClass()));
-        Set<Object> refused = new LinkedHashSet<>();
-        boolean isLastMinute = random.below(4) == 0; // Such a workflow takes as long as its deadlines allow.
-        for (int triesLeft = PURSUIT_TRIES; triesLeft > 0 && mayOverdraw() && !run.hasFailed(); triesLeft--) {
-            Draw draw = random.pick(draws);
-            Object drawn = test.generate(draw);
-            if (!draw.isLastOfAnyRequest(drawn)) {
-                return; // A custom generator knows the workflow, and decides how many requests it has.
-            }
-            Object request = aboutTheSameEntry(drawn, run.resultOf(last));
-            if (request instanceof Query<?> || done.contains(request.getClass()) || !refused.add(request)) {
-                continue;
-            }
-            if (isLastMinute && isReachable(run.newestTimerMicros() - 1)) {
-                run.apply(new Advance(run.newestTimerMicros() - 1));
-            }
-            if (succeedsForAnyClient(request, draw.clientNumber())) {
-                done.add(request.getClass());
-                refused.clear();
-                letParticipantsAct(Collections.nCopies(test.participants().size(), 2));
-                triesLeft = random.below(ONE_IN_ABANDONED) == 0 ? 0 : PURSUIT_TRIES;
-            }
+        } else if (run.awaitsUpgrade()) {
+            run.apply(Lifecycle.UPGRADE);
+        } else if (run.hasReplica() && faults.contains(FaultKind.RESTART)) {
+            run.apply(Lifecycle.RESTART);
         }
     }
 
-    /** The first field of a request mostly names its entry. This fills it with the id that an earlier call has returned or used. */
-    private Object aboutTheSameEntry(Object request, SequenceRun.Result earlier) {
-        List<ValuePart> fields = ValuePart.ofRequest(request).children();
-        if (fields.isEmpty()
-                || test.listedValues().containsKey(fields.get(0).value().getClass())) {
-            return request;
+    /** Lets the group run until a time, unless that has passed or stands for "never". */
+    void advanceTo(long micros) {
+        if (isReachable(micros)) {
+            run.apply(new Advance(micros));
         }
-        return Stream.concat(
-                        earlier.answer().stream(),
-                        Stream.of(ValuePart.ofRequest(earlier.step().request())))
-                .filter(whole -> !context.isAmount(whole))
-                .flatMap(whole -> whole.flatten().stream().limit(2))
-                .map(ValuePart::value)
-                .filter(fields.get(0).value().getClass()::isInstance)
-                .findFirst()
-                .flatMap(fields.get(0)::replacedBy)
-                .orElse(request);
     }
 
-    private boolean succeedsForAnyClient(Object request, int first) {
-        for (int i = 0; i < draws.size(); i++) {
-            pursued++;
-            if (tookEffect(send((first + i) % draws.size(), request))) {
-                return true;
-            }
-        }
-        return false;
+    /** Gives one kind of participants a series of turns. */
+    void letParticipantsAct() {
+        budget = spent();
+        act(new SequenceStep.Act(random.below(test.participants().size()), random.nextLong()));
     }
 
     private void letParticipantsAct(List<Integer> oneInActs) {
@@ -251,7 +237,7 @@ final class SequenceGenerator {
         return spent() < budget + OVERDRAFT;
     }
 
-    private boolean tookEffect(Send step) {
+    boolean tookEffect(Send step) {
         return !run.hasFailed()
                 && !(step.request() instanceof Query<?>)
                 && run.resultOf(step).reply().effective();
@@ -282,7 +268,7 @@ final class SequenceGenerator {
         }
     }
 
-    private Send send(int client, Object request) {
+    Send send(int client, Object request) {
         Send step = new Send(run.steps().size(), client, request, Map.of());
         run.apply(step);
         if (!run.hasFailed()) {
@@ -321,7 +307,7 @@ final class SequenceGenerator {
         run.apply(new Advance(micros, outages.below(4) < outageQuarters));
     }
 
-    private boolean isReachable(long micros) {
+    boolean isReachable(long micros) {
         return micros > run.view().nowMicros() && micros - run.view().nowMicros() <= JUMP_MICROS_MAX;
     }
 

@@ -27,6 +27,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
@@ -38,6 +39,7 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.OutcomeListener;
 import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
@@ -159,7 +161,7 @@ final class SequenceRun {
         if (hasFailed()) {
             return;
         }
-        steps.add(step instanceof Send send ? send(resolve(send)) : step);
+        steps.add(step instanceof Send send ? send(send.resolve(this::find)) : step);
         if (step instanceof Advance advance) {
             advance(advance);
         } else if (step instanceof Act act) {
@@ -216,7 +218,9 @@ final class SequenceRun {
     }
 
     /** Lets a user's code take the place of the set-up and the steps. The first violation ends it with an error. */
-    void runExample(Consumer<ServiceHarness> example, Function<Violation, AssertionError> error) {
+    void runExample(
+            Consumer<ServiceHarness> example, OutcomeListener listener, Function<Violation, AssertionError> error) {
+        oracle.reportTo(listener);
         Runnable check = () -> violation().ifPresent(found -> {
             throw error.apply(found);
         });
@@ -233,20 +237,7 @@ final class SequenceRun {
                         List.of()));
         finish();
         check.run();
-    }
-
-    /** Fills in the ids of this run. If the step that generated an id is gone, the request keeps the old value. */
-    private Send resolve(Send send) {
-        Send resolved = send;
-        Map<String, Reference> kept = new TreeMap<>();
-        for (Map.Entry<String, Reference> entry : send.references().entrySet()) {
-            Optional<ValuePart> source = find(entry.getValue());
-            if (source.isPresent()) {
-                resolved = resolved.replacing(entry.getKey(), source.get().value());
-                kept.put(entry.getKey(), entry.getValue());
-            }
-        }
-        return new Send(send.id(), send.client(), resolved.request(), kept);
+        listener.ended(services());
     }
 
     Optional<ValuePart> find(Reference reference) {
@@ -327,6 +318,20 @@ final class SequenceRun {
 
     Map<String, Service> services() {
         return oracle.executor().activeServices();
+    }
+
+    /** The test in the classes of the oracle. */
+    ServiceSim<?> oracleTest() {
+        return oracle.test();
+    }
+
+    /** The maps and cells of the service under test, in the classes of the oracle. */
+    Stream<StateEntry> storedEntries() {
+        if (!(services().get(test.mount().name()) instanceof Dispatcher typed)) {
+            return Stream.empty();
+        }
+        var unusedButUnmetered = view().service(Object.class);
+        return typed.storedEntries();
     }
 
     ServiceView view() {

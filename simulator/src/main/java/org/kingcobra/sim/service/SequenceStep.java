@@ -2,8 +2,10 @@ package org.kingcobra.sim.service;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 
@@ -68,6 +70,20 @@ sealed interface SequenceStep {
                     .flatMap(part -> part.replacedBy(value))
                     .map(changed -> new Send(id, client, changed, others))
                     .orElse(this);
+        }
+
+        /** Fills in the ids of a run. If the step that generated an id is gone, the request keeps the old value. */
+        Send resolve(Function<Reference, Optional<ValuePart>> answers) {
+            Send resolved = this;
+            Map<String, Reference> kept = new TreeMap<>();
+            for (Map.Entry<String, Reference> entry : references.entrySet()) {
+                Optional<ValuePart> source = answers.apply(entry.getValue());
+                if (source.isPresent()) {
+                    resolved = resolved.replacing(entry.getKey(), source.get().value());
+                    kept.put(entry.getKey(), entry.getValue());
+                }
+            }
+            return new Send(id, client, resolved.request(), kept);
         }
 
         List<ValuePart> parts() {

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.service.Services;
@@ -61,6 +62,19 @@ public final class Sequences {
     /** Only nondeterminism needs a second executor to show, so the other sequences save its cost. */
     private static final int REPLICA_EVERY = 3;
 
+    /** One sequence in this many is a {@link WorkflowSearch}. They are more frequent while some code is still wanted. */
+    private static final int SEARCH_EVERY = 70;
+
+    private static final int WANTED_SEARCH_EVERY = 25;
+    private static final int FIRST_SEARCH = 7;
+    private static final int SEARCH_REPLICA_EVERY = 5;
+
+    /** A workflow needs a client for each of its roles. */
+    private static final List<Integer> WORKFLOW_CLIENTS = List.of(3, 4, 4, 5);
+
+    /** Random requests, duplicates and outages follow the walks of a run, this many for each client. */
+    private static final int REQUESTS_AFTER_WALKS = 2;
+
     private final ServiceSim<?> test;
     private final Optional<Size> fixedSize;
     private final Isolation classes;
@@ -91,6 +105,11 @@ public final class Sequences {
                 : Optional.empty();
     }
 
+    /** The names of the commands, timers and events that a workload from {@link ServiceSim#workload} has declared as untested; none for other workloads. */
+    public static Set<String> untested(Workload workload) {
+        return workload instanceof ServiceWorkload typed ? typed.test().untestedNames() : Set.of();
+    }
+
     /** Whether the workload is from {@link ServiceSim#workload}, and has simulated participants. */
     public static boolean hasParticipants(Workload workload) {
         return workload instanceof ServiceWorkload typed
@@ -103,16 +122,47 @@ public final class Sequences {
     }
 
     /**
-     * Generates and runs one sequence. Equal arguments give equal sequences.
+     * Generates and runs one sequence, or one search of several. Equal arguments give equal sequences.
      *
      * @param number the sequence's position among those of the seed, from 1
+     * @param wanted the names of the commands, timers and events that earlier sequences have not reached
      * @param faults {@code RESTART} allows restarts, and {@code CLIENT} allows duplicated commands
      */
-    public Optional<Failure> run(long seed, int number, Set<FaultKind> faults, OutcomeListener listener) {
+    public Optional<Failure> run(
+            long seed, int number, Set<String> wanted, Set<FaultKind> faults, OutcomeListener listener) {
         long own = RandomStream.named(seed, "sequence " + number).nextLong();
+        if (number % (wanted.isEmpty() ? SEARCH_EVERY : WANTED_SEARCH_EVERY) == FIRST_SEARCH) {
+            return search(new WorkflowSearch(test, own, 1), wanted, faults, listener);
+        }
         Size size = fixedSize.orElseGet(() -> SequenceGenerator.sizeOf(test, own, number));
         SequenceRun run = begin(size.clients(), number % REPLICA_EVERY == 1);
-        new SequenceGenerator(test, run, own).generate(size.operations(), fixedSize.isPresent(), faults);
+        new SequenceGenerator(test, run, own).begin(faults).generate(size.operations(), fixedSize.isPresent());
+        return finish(run, listener);
+    }
+
+    private Optional<Failure> search(
+            WorkflowSearch search, Set<String> wanted, Set<FaultKind> faults, OutcomeListener listener) {
+        Optional<Failure> failure = Optional.empty();
+        for (int number = 1; failure.isEmpty() && search.goesOn(); number++) {
+            long seed = search.nextSeed();
+            int clients = fixedSize
+                    .map(Size::clients)
+                    .orElse(RandomStream.named(seed, "size").pick(WORKFLOW_CLIENTS));
+            Optional<Integer> quota = fixedSize.map(Size::operations);
+            SequenceRun run = begin(clients, number % SEARCH_REPLICA_EVERY == 0);
+            SequenceGenerator steps = new SequenceGenerator(test, run, seed).begin(faults);
+            List<Integer> all = IntStream.range(0, clients).boxed().toList();
+            boolean hasWalked = search.walk(
+                            run, steps, new WorkflowSearch.Scope(all, quota, wanted, /* isOpening= */ false))
+                    .isPresent();
+            steps.generate(
+                    quota.orElse(hasWalked ? REQUESTS_AFTER_WALKS : Size.DEFAULT.operations()), quota.isPresent());
+            failure = finish(run, listener);
+        }
+        return failure;
+    }
+
+    private Optional<Failure> finish(SequenceRun run, OutcomeListener listener) {
         test.cost().count(run.finish());
         if (run.hasFailed()) {
             return Optional.of(new Failure(run));
@@ -159,12 +209,13 @@ public final class Sequences {
      *
      * @throws AssertionError from the step that violates an invariant
      */
-    public void runExample(String name, int clients, Consumer<ServiceHarness> example) {
+    public void runExample(String name, int clients, Consumer<ServiceHarness> example, OutcomeListener listener) {
         try {
             new SequenceRun(test, classes, clients)
                     .withReplica()
                     .runExample(
                             example,
+                            listener,
                             found ->
                                     new AssertionError(name + " " + String.join("\n", SequenceReport.describe(found))));
         } catch (RefusedException refused) {

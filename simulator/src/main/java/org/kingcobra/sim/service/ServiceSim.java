@@ -11,10 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
@@ -22,6 +26,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -85,6 +90,8 @@ public final class ServiceSim<S> {
     private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> atEnd = new ArrayList<>();
     private final List<Consumer<Call<?, ?>>> afterEach = new ArrayList<>();
+    private final List<ServiceModel<?>> models = new ArrayList<>();
+    private final List<Class<?>> untested = new ArrayList<>();
     private final List<Class<? extends Throwable>> expected = new ArrayList<>();
     private final Map<Class<?>, List<?>> listedValues = new LinkedHashMap<>();
     private Optional<Mount> earlier = Optional.empty();
@@ -394,6 +401,38 @@ public final class ServiceSim<S> {
     }
 
     /**
+     * Adds a model: an object that lives for one run, and in which checks remember what the service has answered.
+     *
+     * @param <M> the type of the model
+     * @param initial creates a new model for each run, such as {@code TreeMap<String, Long>::new}
+     * @return the object on which to declare the checks that use this model
+     */
+    public <M> ServiceModel<M> model(Supplier<M> initial) {
+        ServiceModel<M> model = new ServiceModel<>(initial);
+        models.add(model);
+        return model;
+    }
+
+    /**
+     * Declares commands, timers or listeners that this test need not reach. By default, a test fails if one of them has
+     * never run to its end, because the invariants then say nothing about it. Clients may still send such a command.
+     *
+     * @param first the class of a command, of a timer, or of the event of a listener. It also stands for the classes
+     *     nested in it, so {@code Disputes.class} exempts the handling of verdicts
+     * @param others further such classes
+     * @return this test
+     */
+    public ServiceSim<S> untested(Class<?> first, Class<?>... others) {
+        Lists.asList(first, others).forEach(this::exempt);
+        return this;
+    }
+
+    private void exempt(Class<?> handled) {
+        untested.add(handled);
+        Stream.of(handled.getDeclaredClasses()).forEach(this::exempt);
+    }
+
+    /**
      * Lets time pass after the last command, so that leases and other deadlines that are not timers can expire.
      *
      * @param duration how much running time passes, by default zero
@@ -515,7 +554,22 @@ public final class ServiceSim<S> {
     }
 
     boolean checksAtEnd() {
-        return !atEnd.isEmpty();
+        return !atEnd.isEmpty() || models.stream().anyMatch(ServiceModel::checksAtEnd);
+    }
+
+    List<ServiceModel.Checks> beginModels() {
+        return models.stream().map(model -> model.begin(cost)).toList();
+    }
+
+    /** A listener is known by the simple name of its event, and a command or a timer by the name of its declaration. */
+    Set<String> untestedNames() {
+        Set<String> names = new TreeSet<>(Lists.transform(untested, Class::getSimpleName));
+        for (Declaration declaration : untested.isEmpty() ? List.<Declaration>of() : Services.declarations(mount)) {
+            if (untested.contains(ValueGenerator.classOf(declaration.type().shape()))) {
+                names.add(declaration.name());
+            }
+        }
+        return names;
     }
 
     void checkAtEnd(ServiceView view) {

@@ -55,6 +55,9 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
     /** A run takes some seconds of virtual time. Clocks run faster in some, so that timers of minutes or days fire too. */
     private static final List<Long> CLOCK_SPEEDS = List.of(1L, 1L, 1L, 100L, 30_000L);
 
+    /** A service with fewer commands has no workflow that random requests would miss, so its schedules need no opening. */
+    private static final int WORKFLOW_COMMANDS_MIN = 3;
+
     private static final List<Supplier<Identity>> CLIENTS = IntStream.range(0, Size.CLIENTS_MAX)
             .<Supplier<Identity>>mapToObj(number -> Lazy.of(() -> Identities.wellKnown("client " + number)))
             .toList();
@@ -196,6 +199,11 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
         /** Simulated participants rest once they have sent as many commands as the clients have requests. */
         private int movesLeft;
 
+        /** The honest clients that generate requests, each with the action that wakes it. */
+        private final Map<Integer, Runnable> honest = new TreeMap<>();
+        /** The first request asks for it, because the faulty clients are known only then. */
+        private final Supplier<Opening> opening = Lazy.of(this::searchOpening);
+
         Run(Setting setting) {
             Size size = setting.size();
             generated = new Size(size.clients() - scriptedClients(), size.operations(), size.together());
@@ -213,6 +221,18 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
             oracle.recordTo(steps);
             context = new GeneratorContext(test, oracle.view(), parties.names(), seed);
             parties.permitClients(this::setUp);
+        }
+
+        /** Fast clocks would end the workflow early, and the services of an upgrade differ from those of the search. */
+        private Opening searchOpening() {
+            boolean hasOpening = clockSpeed == 1
+                    && honest.size() > 1
+                    && !test.isUpgraded()
+                    && commands().size() >= WORKFLOW_COMMANDS_MIN;
+            return hasOpening
+                    ? Opening.search(
+                            test, generated.clients(), List.copyOf(honest.keySet()), generated.operations(), seed)
+                    : new Opening(List.of());
         }
 
         /** Sends the set-up, one operation at a time. It repeats one that came before the group knew its services. */
@@ -321,6 +341,21 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
             this.draw = draw;
         }
 
+        @Override
+        public void wakesBy(Runnable action) {
+            run.honest.put(draw.clientNumber(), action);
+        }
+
+        @Override
+        public void turnsDishonest() {
+            run.honest.remove(draw.clientNumber());
+        }
+
+        private boolean followsOpening() {
+            return run.honest.containsKey(draw.clientNumber())
+                    && !run.opening.get().isOver();
+        }
+
         private boolean isQueryNext() {
             if (upcoming == null) {
                 upcoming = test.generate(draw);
@@ -340,6 +375,9 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
          */
         @Override
         public long thinkMicros(long defaultMicros) {
+            if (followsOpening()) {
+                return 1; // Its steps run one at a time, so their pauses would add up.
+            }
             int sent = Math.max(1, draw.number() - generatedAtLastPause);
             generatedAtLastPause = draw.number();
             return 2 * defaultMicros * sent / (run.generated.together() + 1);
@@ -347,11 +385,17 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
 
         @Override
         public Optional<RequestedOperation> question() {
-            return !isDone() && isQueryNext() ? Optional.of(take()) : Optional.empty();
+            return !isDone() && !followsOpening() && isQueryNext() ? Optional.of(take()) : Optional.empty();
         }
 
         @Override
         public List<RequestedOperation> next() {
+            if (followsOpening()) {
+                upcoming = run.opening.get().take(draw.clientNumber()).orElse(null);
+                List<RequestedOperation> step = upcoming == null ? List.of() : List.of(take());
+                unanswered.addAll(step);
+                return step;
+            }
             List<RequestedOperation> envelope = new ArrayList<>(isDone() ? List.of() : run.act(draw));
             int count = 1 + draw.below(run.generated.together());
             while (envelope.size() < count && !isDone() && !isQueryNext()) {
@@ -365,7 +409,13 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
         public void answered(List<Reply> replies) {
             for (Reply reply : replies) {
                 RequestedOperation command = unanswered.remove();
-                run.parties.settle(command, reply, last -> test.text().ifDone(command, last, draw::remember));
+                run.parties.settle(command, reply, last -> {
+                    test.text().ifDone(command, last, draw::remember);
+                    if (followsOpening()) {
+                        run.opening.get().answered(test.text().answerPart(command, last));
+                        run.honest.values().forEach(Runnable::run);
+                    }
+                });
             }
         }
 

@@ -324,6 +324,7 @@ final class SimClient {
     /** Marks the client as Byzantine, so that the run does not wait for it. Call it before the client starts. */
     void turnDishonest() {
         honest = false;
+        role.actor().turnsDishonest();
         onDone.run();
     }
 

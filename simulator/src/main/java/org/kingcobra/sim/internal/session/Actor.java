@@ -55,6 +55,9 @@ public interface Actor {
     /** Receives the action by which the actor reports that another actor has given it work. It may have been done before. */
     default void wakesBy(Runnable action) {}
 
+    /** Learns before its first step that its client is Byzantine, so that its operations may never be answered. */
+    default void turnsDishonest() {}
+
     /** Whether the actor subscribes to a topic. */
     default boolean listensTo(String topic) {
         return false;

@@ -1,0 +1,111 @@
+package org.kingcobra.sim.service;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+import org.kingcobra.bft.Request;
+
+/**
+ * Declares checks that remember earlier calls, for model-based testing. {@link ServiceSim#model} returns an instance.
+ *
+ * <pre>{@code
+ * sim.service(Leases::new)
+ *         .model(TreeMap<String, Instant>::new)
+ *         .after(Renew.class, (promised, call) -> call.answer().value()
+ *                 .ifPresent(end -> promised.put(call.request().name(), end)))
+ *         .always((promised, group) -> promised.forEach((name, end) ->
+ *                 assertTrue(!group.now().isBefore(end) || group.ask(new IsHeld(name)))));
+ * }</pre>
+ *
+ * <p>Each run gets a new model, and so does each attempt to shrink a failure. The model sees every command once, in the
+ * order of execution, beginning with the setup. Its checks run in the order of their declaration, and may modify it.
+ *
+ * <p>This class is not thread-safe. Finish the configuration before the simulation starts.
+ *
+ * @param <M> the type of the model, which is any mutable object
+ */
+@API(status = API.Status.STABLE)
+public final class ServiceModel<M> {
+    /** The checks of one run, which share its model. */
+    record Checks(Consumer<Call<?, ?>> afterEach, Consumer<ServiceView> always, Consumer<ServiceView> atEnd) {}
+
+    private final Supplier<? extends M> initial;
+    private final List<BiConsumer<? super M, Call<?, ?>>> afterEach = new ArrayList<>();
+    private final List<BiConsumer<? super M, ServiceView>> always = new ArrayList<>();
+    private final List<BiConsumer<? super M, ServiceView>> atEnd = new ArrayList<>();
+
+    ServiceModel(Supplier<? extends M> initial) {
+        this.initial = initial;
+    }
+
+    /**
+     * Updates or checks the model after each request of one type, whether it succeeded or was refused.
+     *
+     * @param <Q> the type of the request
+     * @param <R> the type of its answer
+     * @param request the class of the commands or queries
+     * @param check receives the model and the call; it throws to fail the test
+     * @return this configuration
+     */
+    @SuppressWarnings("unchecked") // The request is a Q, so its answer is an R.
+    public <Q extends Request<R>, R> ServiceModel<M> after(
+            Class<Q> request, BiConsumer<? super M, ? super Call<Q, R>> check) {
+        return afterEach((model, call) -> {
+            if (request.isInstance(call.request())) {
+                check.accept(model, (Call<Q, R>) call);
+            }
+        });
+    }
+
+    /**
+     * Updates or checks the model after every typed request to any service. In a simulated group, a query may get its
+     * answer from a state that later commands have already changed. The model does not see such a query.
+     *
+     * @param check receives the model and the call; it throws to fail the test
+     * @return this configuration
+     */
+    public ServiceModel<M> afterEach(BiConsumer<? super M, Call<?, ?>> check) {
+        afterEach.add(check);
+        return this;
+    }
+
+    /**
+     * Compares the model with the services, at the same points as {@link ServiceSim#always(Consumer)}. After a command,
+     * it runs when the model has seen that command.
+     *
+     * @param check receives the model and a view of all services; it throws to fail the test
+     * @return this configuration
+     */
+    public ServiceModel<M> always(BiConsumer<? super M, ServiceView> check) {
+        always.add(check);
+        return this;
+    }
+
+    /**
+     * Compares the model with the final state, at the same point as {@link ServiceSim#atEnd(Consumer)}.
+     *
+     * @param check receives the model and a view of all services; it throws to fail the test
+     * @return this configuration
+     */
+    public ServiceModel<M> atEnd(BiConsumer<? super M, ServiceView> check) {
+        atEnd.add(check);
+        return this;
+    }
+
+    boolean checksAtEnd() {
+        return !atEnd.isEmpty();
+    }
+
+    Checks begin(TestCost cost) {
+        M model = requireNonNull(initial.get(), "expected a model from its supplier, got null");
+        return new Checks(
+                call -> afterEach.forEach(check -> cost.time("after", () -> check.accept(model, call))),
+                view -> always.forEach(check -> cost.time("always", () -> check.accept(model, view))),
+                view -> atEnd.forEach(check -> cost.time("atEnd", () -> check.accept(model, view))));
+    }
+}
