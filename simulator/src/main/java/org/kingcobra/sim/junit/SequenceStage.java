@@ -34,10 +34,10 @@ public final class SequenceStage {
 
     private static final int FRESH_SEARCHES = 50;
 
-    /** The search for code that has never run has about three times the default effort, whatever the test's own size is. */
-    private static final int LONGER_SEQUENCES_MAX = 1_000;
+    /** The search for code that has never run has several times the default effort, whatever the test's own size is. */
+    private static final int LONGER_SEQUENCES_MAX = 500;
 
-    private static final int LONGER_REQUESTS_MAX = 50_000;
+    private static final int LONGER_REQUESTS_MAX = 80_000;
 
     /** Code that was hard to reach needs more than one run, so that search stops only after a multiple of this many sequences. */
     private static final int LONGER_ROUND = 50;
