@@ -14,12 +14,14 @@ import org.kingcobra.bft.Request;
  * Declares checks that remember earlier calls, for model-based testing. {@link ServiceSim#model} returns an instance.
  *
  * <pre>{@code
- * sim.service(Leases::new)
- *         .model(TreeMap<String, Instant>::new)
- *         .after(Renew.class, (promised, call) -> call.answer().value()
- *                 .ifPresent(end -> promised.put(call.request().name(), end)))
- *         .always((promised, group) -> promised.forEach((name, end) ->
- *                 assertTrue(!group.now().isBefore(end) || group.ask(new IsHeld(name)))));
+ * sim.service(Tickets::new)
+ *         .model(TreeMap<String, Long>::new)
+ *         .after(Offer.class, (left, call) -> call.answer().value()
+ *                 .ifPresent(answer -> left.put(call.request().show(), answer.tickets())))
+ *         .after(Buy.class, (left, call) -> call.answer().value().ifPresent(answer -> {
+ *             long expected = left.merge(call.request().show(), (long) -call.request().tickets(), Long::sum);
+ *             assertEquals(expected, answer.tickets());
+ *         }));
  * }</pre>
  *
  * <p>Each run gets a new model, and so does each attempt to shrink a failure. The model sees every command once, in the
