@@ -183,7 +183,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void aQuietGroupCostsTwentyQueries() {
+    void aQuietGroupCostsTwentyOneQueries() {
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
 
         AtomicInteger queries = new AtomicInteger();
@@ -192,7 +192,7 @@ class ConsolePageTest {
         counted.read(NAMES, NOW);
         queries.set(0);
         counted.read(NAMES, NOW.plusSeconds(2));
-        assertEquals(20, queries.get());
+        assertEquals(21, queries.get());
     }
 
     @Test

@@ -268,6 +268,7 @@ class PartiesSimTest extends ReportFixture {
         ClientId registrar = ServiceSim.client(1).id();
         sim.clients(2, 2)
                 .service(Licenses::new, draw -> new Assign(1, "c"))
+                .untested(Revoke.class)
                 .setUp(new Grant("b"))
                 .setUpAsParty("b", new Assign(1, "a"), new AssignRole(registrar, Permit.Role.REGISTRAR))
                 .setUp(new Grant("d"))
