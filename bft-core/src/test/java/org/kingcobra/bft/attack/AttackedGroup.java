@@ -9,6 +9,8 @@ import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +100,8 @@ final class AttackedGroup extends LoopbackGroup {
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withData(data(replicaId))
                 .withIdentity(key(replicaId))
-                .withLimits(LIMITS);
+                .withLimits(LIMITS)
+                .withLostVoters(Map.of(3, LocalDate.now(ZoneOffset.UTC)));
         running.computeIfAbsent(
                 replicaId, down -> adopt(Replicas.join(views.get(replicaId), replicaId, options, Chronicle.MOUNT)));
     }

@@ -159,9 +159,19 @@ class CapturedValuesTest {
         assertEquals(argumentsOf(host.apply(3)), argumentsOf(host.apply(2)));
     }
 
+    private static Mount withTwo(long first, long second) {
+        return Services.mount("shop", service -> answering(service, first * second));
+    }
+
+    @Test
+    void theOrderOfCapturedValuesDoesNotCount() {
+        assertEquals(argumentsOf(withTwo(2, 3)), argumentsOf(withTwo(3, 2)));
+        assertNotEquals(argumentsOf(withTwo(2, 3)), argumentsOf(withTwo(2, 4)));
+    }
+
     @Test
     void namesAndHashesStayThoseThatGroupsHaveStored() {
-        assertEquals(Map.of("captured value 1 of (long)", -7186020896925682971L), argumentsOf(plain(3)));
+        assertEquals(Map.of("a captured long of (long)", -7186020896925682971L), argumentsOf(plain(3)));
     }
 
     @Test
@@ -171,7 +181,7 @@ class CapturedValuesTest {
                 group.join(id, ReplicaOptions.DEFAULT, plain(id == 3 ? 2 : 3));
             }
             String reason = group.server(3).awaitStop().orElseThrow();
-            assertTrue(reason.contains("It differs in captured value 1 of (long)"), reason);
+            assertTrue(reason.contains("It differs in a captured long of (long)"), reason);
 
             Client client = group.client(Identities.generate());
             assertEquals("3", client.call(new Quote()));

@@ -58,6 +58,7 @@ import org.kingcobra.mac.Trail;
  * @param asset the asset that the line names; empty for the first
  */
 record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optional<String> asset) {
+    private static final String AMOUNT = "an amount, in the asset's smallest unit such as cents";
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
     private static final Pattern START = Pattern.compile("\\d{1,19}$|" + DATE);
 
@@ -71,7 +72,7 @@ record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optiona
             case TRAIL -> trail(words);
             case BALANCES -> balances(words);
             case SUPPLY -> supply();
-            case BURN -> burn(number("an amount", words.get(0), 1));
+            case BURN -> burn(number(AMOUNT, words.get(0), 1));
             case FREEZE, UNFREEZE -> freeze(names.key(words.get(0)), verb == Verb.FREEZE);
             case GRANT, REVOKE_GRANT -> grant(words.get(0), verb == Verb.GRANT);
             case ASSETS -> assets(words.stream().findFirst());
@@ -104,7 +105,7 @@ record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optiona
     }
 
     private Plan mint(List<String> words) {
-        long amount = number("an amount", words.get(0), 1);
+        long amount = number(AMOUNT, words.get(0), 1);
         ClientId receiver = names.key(words.get(1));
         long value = words.size() > 2 ? number("a coin value", words.get(2), 1) : 1;
         checkArgument(amount % value == 0, "expected an amount that is a multiple of %s, got %s", value, amount);
@@ -128,7 +129,7 @@ record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optiona
     private Plan send(List<String> words) {
         Money.Pay pay = new Money.Pay(
                 names.key(words.get(1)),
-                number("an amount", words.get(0), 1),
+                number(AMOUNT, words.get(0), 1),
                 words.stream().skip(2).filter(text -> !text.isEmpty()).findFirst());
         pay.reference().filter(_ -> asset.isEmpty()).ifPresent(assets::checkNamesNone);
         return moving(pay.amount(), named(pay), "sent=" + pay.amount() + " to=" + names.name(pay.to()));

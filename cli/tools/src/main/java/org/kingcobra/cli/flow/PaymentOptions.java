@@ -65,6 +65,10 @@ final class PaymentOptions {
                 value.signum() >= 0,
                 "the amount %s is negative: swap payer and payee, or leave the row out with --where",
                 value);
+        checkArgument(
+                decimals >= 3 || value.scale() != 3 || value.precision() < 4 || value.precision() > 6,
+                "the point in the amount %s may separate thousands: remove such points, or give --decimals 3",
+                value);
         BigDecimal units = value.movePointRight(decimals);
         checkArgument(
                 units.stripTrailingZeros().scale() <= 0,

@@ -50,6 +50,7 @@ class PaymentTableTest {
             payer,payee,amount/a,b,1/a,b,"1,500"            | :3: expected a number such as 1234.5 in column 3
             payer,payee,amount/a,b,1,5                      | :2: expected 3 cells, got 4
             payer,payee,amount/a,b,1.5                      | raise --decimals
+            Payer;Payee;Amount/a;b;2.000/b;c;400            | 2.000 may separate thousands
             payer:payee:amount/a:b:1                        | give --separator
             Spring,,/from,to,sum/a,b,1                      | found `from`, `to`, `sum`
             a,b,1/payer,payee,amount/a,b,2                  | line 1 has values above the header in line 2

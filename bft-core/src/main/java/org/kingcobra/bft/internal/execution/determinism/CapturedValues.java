@@ -65,7 +65,10 @@ final class CapturedValues {
         this.uses = new ValueUses(files, reached);
     }
 
-    /** Adds what a factory holds. The values that a lambda has captured are the first parameters of its body. */
+    /**
+     * Adds what a factory holds. The values that a lambda has captured are the first parameters of its body. A refactoring may
+     * reorder them, so those of one type share the sum of their hashes.
+     */
     void addFactory(Object factory, MethodCode body) {
         if (!HeldObjects.isLambda(factory)) {
             add("the factory's field", factory);
@@ -74,13 +77,17 @@ final class CapturedValues {
         List<Field> captured = HeldObjects.fields(factory.getClass()).toList();
         String types = captured.stream()
                 .map(field -> field.getType().getSimpleName())
+                .sorted()
                 .collect(Collectors.joining(", ", "(", ")"));
         int receivers = body.method().name.equals("<init>") ? 1 : 0;
         for (int i = 0; i < captured.size(); i++) {
+            SortedMap<String, Long> earlier = hashes;
+            hashes = new TreeMap<>();
             addIfRead(
-                    "captured value " + (i + 1) + " of " + types,
+                    "a captured " + captured.get(i).getType().getSimpleName() + " of " + types,
                     HeldObjects.read(captured.get(i), factory).orElse(null),
                     reached.parameter(body, receivers + i).stream().toList());
+            earlier.forEach((name, hash) -> hashes.merge(name, hash, Long::sum));
         }
     }
 
