@@ -45,6 +45,7 @@ class PlantedInventoryBugsIT {
 
     @Test
     void aCounterInAPlainField() throws Exception {
+        exemptFromTheCheck();
         plant(FIELD, FIELD + " private long lastId;");
         plant("call.nextId()", "++lastId");
 
