@@ -125,8 +125,10 @@ class ArchiveIT {
             Programs.run(0, kingcobra("status --config group.yaml --wait 120"));
             Programs.run(0, kingcobra("govern --config group.yaml permit alice"));
             assertEquals(
-                    "kingcobra: preparing faster starts, once; about 20 seconds (KINGCOBRA_CLASS_DATA=off skips it)\n"
-                            + "minted=3 to=alice coins=1 asset=coin display=\"3 coin\"\n",
+                    """
+                    kingcobra: preparing faster starts, once; about 20 seconds (KINGCOBRA_CLASS_DATA=off skips it)
+                    minted=3 to=alice coins=1 asset=coin display="3 coin"
+                    """,
                     Programs.run(0, kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
             String scraped = get("http://" + hosts.get(1) + "/metrics");
             assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
