@@ -135,7 +135,7 @@ public final class Assessment {
                 + Availability.INTERVAL_MINUTES + " min";
     }
 
-    /** What has become of a replica whose conviction stands. */
+    /** The present role of a replica whose conviction stands. */
     public static String consequence(FaultRecord record, Conviction conviction) {
         Optional<String> replaced = conviction.replacedBy().map(id -> "replaced by standby " + id);
         return record.replicas().stream()

@@ -153,7 +153,7 @@ public record Finding(
         INFO
     }
 
-    /** What a kind of finding is about. */
+    /** The subject of a kind of finding. */
     public enum Scope {
         /** The replicas are not sound now, so {@code status} fails. */
         OUTAGE,

@@ -47,7 +47,7 @@ public final class SequenceStage {
     private final CommandTally tally;
     private boolean isFinished;
     private int lastNumber;
-    /** What the longer search is after; empty before it. It is part of a replay string, because it changes the sequences. */
+    /** The goal of the longer search; empty before it. It is part of a replay string, because it changes the sequences. */
     private Set<String> wanted = Set.of();
 
     SequenceStage(Sim sim, Optional<ProcessIsolation> processes, CommandTally tally) {

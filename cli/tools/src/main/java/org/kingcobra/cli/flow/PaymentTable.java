@@ -22,7 +22,7 @@ final class PaymentTable {
     private final List<Integer> used = new ArrayList<>();
     private long rows;
 
-    /** What a command does with a column of times. Without one, the rows are numbered from 0. */
+    /** A command's use of a column of times. Without one, the rows are numbered from 0. */
     enum Times {
         IGNORED,
         OPTIONAL,
