@@ -1,6 +1,7 @@
 package org.kingcobra.court;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ImmutableList;
@@ -23,6 +24,7 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.events.PositionLostException;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -141,7 +143,7 @@ class TradeProperties {
                 group.mint(trader.id(), 500);
                 model.add(trader.id(), 500);
                 trader.call(new Join("member"));
-                new MarketClient(trader).onReplies(model::closed);
+                goOnAfterFloods(new MarketClient(trader).onReplies(model::closed));
                 listenAsSeller(trader);
             }
             for (int number = 1; number <= GIFTS.number(); number++) {
@@ -156,16 +158,21 @@ class TradeProperties {
 
         private void listenAsSeller(Client seller) {
             String own = CourtCommands.subject(seller.id());
-            seller.on(
+            goOnAfterFloods(seller.on(
                     MarketEvents.RequestOpened.class,
                     own,
-                    opened -> model.deals.put(opened.request().id(), new TradeModel.Deal(opened.request())));
+                    opened -> model.deals.put(opened.request().id(), new TradeModel.Deal(opened.request()))));
             for (Client buyer : Iterables.concat(actors.values(), List.of(ann, bob))) {
-                seller.on(
+                goOnAfterFloods(seller.on(
                         Verdict.class,
                         CourtCommands.subject(buyer.id()) + "-" + own,
-                        verdict -> model.decided(verdict.number(), (Verdict.Decision) verdict.ground()));
+                        verdict -> model.decided(verdict.number(), (Verdict.Decision) verdict.ground())));
             }
+        }
+
+        /** This small group retains few events, so a flood of others' events passes an idle listener. It misses none of its own. */
+        private static void goOnAfterFloods(Client.Subscription listener) {
+            listener.onFailure(gap -> assertInstanceOf(PositionLostException.class, gap));
         }
 
         void take(Kind kind, Random random) {
