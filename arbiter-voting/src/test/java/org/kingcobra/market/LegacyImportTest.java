@@ -20,7 +20,6 @@ class LegacyImportTest {
     private static final String QUEUE_FILE = "shared/data/queue/REQUEST_REPLY.queue.17April2017";
     private static final LegacyId INITIALIZATION = new LegacyId("1000000", "1408964032:335925644");
 
-    // Imports queue files in the format of the design notes' first implementation.
     @Test
     void theRealQueueFileBreaksItsOwnClaimOfUniqueIds() throws IOException {
         Optional<Path> file = queueFile();

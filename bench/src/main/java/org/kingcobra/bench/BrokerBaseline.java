@@ -6,7 +6,7 @@ import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Window;
 
-/** The rate of the design notes' own sample over a message broker, neither replicated nor persistent. */
+/** A fixed rate: KingCobra's prototype sent 10,001 messages in 9.93 s over a broker, neither replicated nor persistent. */
 final class BrokerBaseline {
     static final String NAME = "floor";
 
@@ -22,7 +22,7 @@ final class BrokerBaseline {
                 new Histogram(Window.LATENCY_DIGITS),
                 Window.NOT_MEASURED);
         return new BenchRow(
-                NAME, "the design notes' sample on a broker, not replicated", "messages", List.of(window), List.of());
+                NAME, "the prototype's sample on a broker, not replicated", "messages", List.of(window), List.of());
     }
 
     /** Adds the ratio to the baseline to KingCobra's rows of peak rates. Other rows stay unchanged. */

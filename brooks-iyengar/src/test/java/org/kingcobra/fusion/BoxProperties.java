@@ -84,7 +84,6 @@ class BoxProperties {
         assertEquals(expected, BoxFusion.fusePlane(parameters, sample.boxes()));
     }
 
-    // P20
     @Property
     void theProductOfTheAxesContainsThePlane(@ForAll("planes") BoxSample sample) {
         BoxResult outer = BoxFusion.outerBound(sample.parameters(), sample.boxes());

@@ -21,7 +21,7 @@ import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Region;
 import org.kingcobra.fusion.Samples.Sample;
 
-/** The laws of any round, with any faulty sensors. The numbers are those of docs/internals/fusion-derivations.md#properties. */
+/** The laws of any round, with any faulty sensors (docs/internals/fusion-derivations.md#properties). */
 class LawProperties {
     @Provide
     Arbitrary<Sample> samples() {
@@ -33,7 +33,6 @@ class LawProperties {
         return Samples.readings(-8, 16);
     }
 
-    // P1
     @Property
     void theOrderOfSensorsChangesNothingButTheIndicesOfTheAccused(
             @ForAll("samples") Sample sample, @ForAll long seed, @ForAll Estimator with) {
@@ -71,7 +70,6 @@ class LawProperties {
                 fused.tau());
     }
 
-    // P2
     @Property
     void scalingShiftingAndMirroringCommuteWithFusion(
             @ForAll("samples") Sample sample,
@@ -101,7 +99,7 @@ class LawProperties {
                 exact(moved.readings(), sample.tau(), with));
     }
 
-    // P2, rounded: reflection keeps the value, a shift by one may move a tie
+    // Reflection keeps the rounded value, whereas a shift by one may move a tie.
     @Property
     void theRoundedEstimateIsMirroredWithTheReadings(@ForAll("samples") Sample sample, @ForAll Estimator with) {
         Assume.that(sample.fuses());
@@ -113,7 +111,6 @@ class LawProperties {
                 Notation.fused(other).estimate().value());
     }
 
-    // P3
     @Property
     void aLargerTauNeverLosesAPoint(@ForAll("samples") Sample sample) {
         Assume.that(2 * (sample.tau() + 1) < sample.sensors());
@@ -128,7 +125,6 @@ class LawProperties {
         assertTrue(larger.bounds().contains(smaller.bounds()));
     }
 
-    // P6
     @Property
     void theFaultTolerantIntervalContainsTheBounds(@ForAll("samples") Sample sample) {
         Assume.that(sample.fuses());
@@ -137,7 +133,6 @@ class LawProperties {
         assertTrue(outer.contains(sample.fused().bounds()));
     }
 
-    // P7
     @Property
     void boundsAreNoWiderThanTheNarrowestReadingButTwiceTau(@ForAll("samples") Sample sample) {
         List<Long> widths =
@@ -149,7 +144,6 @@ class LawProperties {
         assertTrue(sample.fused().bounds().width() <= limit);
     }
 
-    // P11
     @Property
     void oneMoreSensorNeverWidensTheBounds(@ForAll("samples") Sample sample, @ForAll("reading") Interval more) {
         Assume.that(sample.fuses());
@@ -170,7 +164,6 @@ class LawProperties {
         return all;
     }
 
-    // P12
     @Property
     void everySensorTwiceOrThriceChangesNothing(
             @ForAll("samples") Sample sample, @ForAll @IntRange(min = 2, max = 3) int copies) {
@@ -186,7 +179,6 @@ class LawProperties {
                 exact(sample.readings(), sample.tau(), BI_MIDPOINT), exact(all, copies * sample.tau(), BI_MIDPOINT));
     }
 
-    // P13
     @Property
     void narrowingAReadingNeverWidensTheBounds(
             @ForAll("samples") Sample sample, @ForAll("reading") Interval cut, @ForAll @IntRange(max = 8) int at) {
@@ -198,7 +190,6 @@ class LawProperties {
         assertTrue(sample.fused().bounds().contains(narrowed.fused().bounds()));
     }
 
-    // P15
     @Property
     void regionEstimatesLieInTheBounds(@ForAll("samples") Sample sample) {
         Assume.that(sample.fuses());
@@ -212,7 +203,6 @@ class LawProperties {
         }
     }
 
-    // P16
     @Property
     void fusingCopiesOfTheBoundsGivesTheBounds(@ForAll("samples") Sample sample) {
         Assume.that(sample.fuses());

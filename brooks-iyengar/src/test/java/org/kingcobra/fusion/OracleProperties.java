@@ -46,13 +46,12 @@ class OracleProperties {
                 .withoutEdgeCases();
     }
 
-    // P21
     @Property
     void theFastPathEqualsTheFullSweep(@ForAll("small") Sample sample) {
         assertEqualsSweep(sample);
     }
 
-    // P21, on both sides of the switch from insertion to partition
+    // The sizes lie on both sides of the switch from insertion to partition.
     @Property(tries = 300)
     void theFastPathEqualsTheFullSweepOfManySensors(@ForAll("large") Sample sample) {
         assertEqualsSweep(sample);
@@ -74,7 +73,6 @@ class OracleProperties {
         assertEquals(NaiveOracle.bounds(sample.readings(), sample.needed()).orElseThrow(), result.bounds());
     }
 
-    // P21
     @Property
     void boundsEqualThoseOfAllLargeSubsets(@ForAll("small") Sample sample) {
         List<Interval> cliques = NaiveOracle.cliques(sample.readings(), sample.needed());
@@ -92,7 +90,6 @@ class OracleProperties {
                 result.bounds().hi());
     }
 
-    // goal 8.2 b
     @Property
     void accusedAreExactlyThoseInNoCliqueOfTheNeededSize(@ForAll("small") Sample sample) {
         Assume.that(sample.fuses());
@@ -164,7 +161,6 @@ class OracleProperties {
         assertEquals(expected, scratch.regions().toList());
     }
 
-    // P18
     @Property
     void overlapCountsTheEndpointsThatExcludeAPoint(@ForAll("small") Sample sample) {
         List<Interval> readings = sample.readings();

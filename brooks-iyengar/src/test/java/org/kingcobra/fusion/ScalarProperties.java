@@ -18,7 +18,7 @@ import net.jqwik.api.constraints.LongRange;
 import org.kingcobra.bft.math.Rational;
 import org.kingcobra.fusion.Samples.Sample;
 
-/** P14 and P22 of docs/internals/fusion-derivations.md#properties, and the related algorithms against their definitions. */
+/** The related algorithms meet their definitions, and keep the promises of their papers. */
 class ScalarProperties {
     /** The inputs of two processes: the same honest values, and different faulty ones. */
     record Inputs(List<Rational> honest, List<Rational> faultyToOne, List<Rational> faultyToOther) {
@@ -69,7 +69,7 @@ class ScalarProperties {
         return Samples.samples(9);
     }
 
-    // P22: contraction by floor((n - 2t - 1) / t) + 1, and the result lies in the honest hull
+    // The spread contracts by floor((n - 2t - 1) / t) + 1, and the result lies in the honest hull.
     @Property
     void approximateAgreementContractsWithinTheHonestHull(@ForAll("hearings") Inputs hearings) {
         int faultySensors = hearings.faultySensors();
@@ -81,7 +81,7 @@ class ScalarProperties {
         assertTrue(one.compareTo(Collections.max(hearings.honest())) <= 0);
     }
 
-    // P22: contraction 2t/n; faulty sensors within delta can lead at most t * delta / n out of the honest hull
+    // The spread contracts to 2t/n. Faulty sensors within delta can lead at most t * delta / n out of the honest hull.
     @Property
     void fastConvergenceContractsNearTheHonestHull(@ForAll("hearings") Inputs hearings) {
         int faultySensors = hearings.faultySensors();
@@ -100,7 +100,6 @@ class ScalarProperties {
         assertTrue(one.compareTo(Collections.max(hearings.honest()).plus(room)) <= 0);
     }
 
-    // P14
     @Property
     void theFaultTolerantIntervalMovesNoFurtherThanItsInputs(
             @ForAll("samples") Sample sample, @ForAll @LongRange(max = 5) long reach, @ForAll List<Byte> shifts) {

@@ -53,7 +53,6 @@ class TruthProperties {
                 .withoutEdgeCases();
     }
 
-    // P4
     @Property
     void theTruthLiesInTheRegions(@ForAll("faithful") Witnesses witnesses) {
         FusionResult.Fused result = witnesses.sample().fused();
@@ -61,7 +60,6 @@ class TruthProperties {
         assertTrue(result.bounds().contains(0));
     }
 
-    // P5
     @Property
     void boundsAndEstimateLieInHonestIntervals(@ForAll("faithful") Witnesses witnesses) {
         Sample sample = witnesses.sample();
@@ -74,7 +72,6 @@ class TruthProperties {
         assertTrue(witnesses.honest().stream().anyMatch(reading -> reading.contains(estimate)));
     }
 
-    // P8
     @Property
     void underAThirdOfFaultySensorsAnHonestWidthLimitsTheBounds(@ForAll("faithful") Witnesses witnesses) {
         int sensors = witnesses.sample().sensors();
@@ -86,7 +83,6 @@ class TruthProperties {
         assertTrue(witnesses.sample().fused().bounds().width() <= widths.get(sensors - 3 * witnesses.tau() - 1));
     }
 
-    // P5
     @Property
     void theMedianLiesBetweenTheHonestReadings(@ForAll("faithful") Witnesses witnesses) {
         Rational estimate = Notation.exact(witnesses.sample().readings(), witnesses.tau(), Estimator.MEDIAN);
@@ -97,7 +93,6 @@ class TruthProperties {
         assertTrue(honest.stream().anyMatch(reading -> reading.compareTo(estimate) >= 0));
     }
 
-    // P9
     @Property
     void theHonestAreNeverAccused(@ForAll("faithful") Witnesses witnesses) {
         List<Accused> accused = witnesses.sample().fused().accused();
@@ -106,7 +101,6 @@ class TruthProperties {
                 .allMatch(someone -> someone.sensor() >= witnesses.honest().size()));
     }
 
-    // P10
     @Property(maxDiscardRatio = 20)
     void droppingAProvenFaultySensorAndSpendingTauChangesNothing(@ForAll("faithful") Witnesses witnesses) {
         Sample sample = witnesses.sample();
@@ -123,7 +117,7 @@ class TruthProperties {
                 Notation.brooksIyengar(others, sample.tau() - 1));
     }
 
-    // P17, also with more than tau faulty sensors
+    // This also holds with more than tau faulty sensors.
     @Property
     void theOverlapGivesALowerBoundOnTheFaultySensors(@ForAll("overrun") Witnesses witnesses) {
         Sample sample = witnesses.sample();
@@ -135,7 +129,6 @@ class TruthProperties {
         }
     }
 
-    // P19
     @Property
     void twoFacedSensorsCannotPullTwoViewsApart(@ForAll("views") Views views) {
         FusionResult.Fused first = views.first().sample().fused();
@@ -154,7 +147,6 @@ class TruthProperties {
         return Notation.brooksIyengar(witnesses.sample().readings(), witnesses.tau());
     }
 
-    // goal 8.2 g
     @Property
     void moreThanTauFaultySensorsGiveNoQuorumOrAConditionalClaim(@ForAll("overrun") Witnesses witnesses) {
         FusionResult result = witnesses.sample().fuse();

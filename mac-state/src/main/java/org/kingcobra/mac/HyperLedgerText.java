@@ -23,7 +23,7 @@ import org.kingcobra.bft.time.EventNetText.Refusal;
 import org.kingcobra.bft.time.NetEvent;
 
 /**
- * Reads and writes the legacy "HyperLedger" text format of the original KingCobra design notes. The format is unrelated
+ * Reads and writes the legacy "HyperLedger" text format of KingCobra's prototype. The format is unrelated
  * to the Hyperledger projects.
  *
  * <pre>{@code commodity:buy:#uuid:denomination - buyer,seller - (buyer,seller)#}</pre>

@@ -17,10 +17,9 @@ import org.kingcobra.mac.LedgerCommands.Mint;
  * {@code f} digits. The digest also covers the group, the total minted value and the denomination, as in Hashcash (Back,
  * 2002). The work plays no role in consensus, and the mint's key must still authorize every coin.
  *
- * <p>The original design notes generate random UUIDs until one begins with {@code ff}, which nobody can verify. The
- * cost here is the same: the number of attempts is geometrically distributed, with a mean of 16^digits.
+ * <p>The number of attempts is geometrically distributed, with a mean of 16^digits.
  *
- * @param digits 0 to {@value #DIGITS_MAX}; the notes use 2
+ * @param digits 0 to {@value #DIGITS_MAX}
  */
 public record ProofOfWork(int digits) {
     public static final int DIGITS_MAX = 12;

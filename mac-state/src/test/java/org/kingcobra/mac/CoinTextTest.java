@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The coin of the design notes, byte for byte. */
+/** A coin in the format of version 1, byte for byte. */
 class CoinTextTest {
     private static final String NOTES_COIN = "ff20a894-a2c4-4002-ac39-93d053ea3020:100";
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.time.EventNetText.Refusal;
 
 class HyperLedgerTextTest {
-    /** The four transactions of the design notes. */
+    /** Four transactions in the legacy format. */
     static final String NOTES = """
             commodity1:buy:#ff1f984d-ab18-4e69-9a3b-85ddd3c2cce7:1000000000000 - buyer1,seller1 - (buyer1,seller1)#
             commodity2:buy:#ff1f984d-ab18-4e79-1a3b-85ddd3c6cde7:2000000000000 - buyer2,seller2 - (buyer2,seller2)#

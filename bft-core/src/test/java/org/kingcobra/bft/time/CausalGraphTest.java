@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class CausalGraphTest {
-    /** The graph of the design notes. */
+    /** Ten events, with two roots and several concurrent branches. */
     static final CausalGraph NOTES =
             graph("e1,e2 e1,e3 e3,e2 e2,e4 e3,e4 e3,e5 e5,e4 e5,e10 e6,e8 e5,e7 e7,e10 e10,e4 e4,e9 e6,e7 e3,e10");
 

@@ -95,7 +95,7 @@ class CoseBytesTest {
                 batch.file(index, List.of(SIGNER)));
     }
 
-    /** Authlete takes eight bytes for these (findings/authlete-cbor-widens-numbers.sh). RFC 8949, section 4.2.1, asks for four. */
+    /** Authlete's CBOR 1.19 takes eight bytes for these. RFC 8949, section 4.2.1, asks for four. */
     @Test
     void numbersUpToTwoToTheThirtySecondTakeFourBytes() {
         assertEquals(

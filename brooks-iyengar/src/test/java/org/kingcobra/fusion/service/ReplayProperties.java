@@ -25,7 +25,7 @@ import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
-/** P23: replay, snapshot and permutation of the submissions within a round give the same state, byte for byte. */
+/** Replay, snapshot and permutation of the submissions within a round give the same state, byte for byte. */
 class ReplayProperties {
     private static final int ROUNDS = 3;
 

@@ -88,7 +88,7 @@ public final class JsonOutput {
         return object;
     }
 
-    /** The library would write {@code isFinal} as {@code final} (findings/jackson-jr-renames-record-components.sh). */
+    /** Jackson jr 2.22.4 takes a record's accessors for getters, and would write {@code isFinal} as {@code final}. */
     private static Map<String, Object> components(Record value) {
         Map<String, Object> object = new LinkedHashMap<>();
         for (RecordComponent component : value.getClass().getRecordComponents()) {

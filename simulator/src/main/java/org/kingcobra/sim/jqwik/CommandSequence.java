@@ -113,8 +113,8 @@ public final class CommandSequence {
      */
     public void check() {
         stage.run(seed, number);
-        // jqwik runs coverage checks after the last try. Their label needs a value
-        // (findings/jqwik-coverage-needs-a-collected-value.sh).
+        // jqwik runs coverage checks after the last try. Their label needs a value, or jqwik 1.9.3 fails the property
+        // with "Entries must not be empty".
         Statistics.label("sequences").collect("passed").coverage(_ -> stage.finish(seed));
     }
 

@@ -1,5 +1,5 @@
 /**
- * Commands that read the legacy file formats of the original KingCobra design notes.
+ * Commands that read the file formats of KingCobra's prototype (docs/internals/formats.md).
  *
  * <p>{@link ImportQueueCommand} reads message queue files, {@link ImportLedgerCommand} reads text ledgers, and
  * {@link EventNetCommand} orders a graph of events by causality. Start reading at {@code Conversion}, which handles the

@@ -52,7 +52,7 @@ class EquilibriumCommandTest {
     }
 
     private static Map<String, Double> logged() throws IOException {
-        assumeTrue(Files.exists(LOGGED), "the markets of the design notes are absent: " + LOGGED);
+        assumeTrue(Files.exists(LOGGED), "the logged markets are absent: " + LOGGED);
         return numbers(Files.readString(LOGGED));
     }
 

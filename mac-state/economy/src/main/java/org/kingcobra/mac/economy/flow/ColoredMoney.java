@@ -11,7 +11,7 @@ import org.kingcobra.bft.math.Rational;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 
 /**
- * Colored money is tax that is due on stored money and never reached the tax hub. This is the design notes' estimate
+ * Colored money is tax that is due on stored money and never reached the tax hub. This class has an estimate
  * from three totals, beside an exact audit of every taxpayer. Either is statistical evidence, never proof: the ledger
  * does not know the tax law.
  *
@@ -44,12 +44,12 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
             return inflow.minus(outflow).times(taxRate).minus(collected);
         }
 
-        /** The notes' form |In x r - Out x r - H|, which takes overpayment for evasion. */
+        /** The absolute value |In x r - Out x r - H|, which takes overpayment for evasion. */
         public Rational absolute() {
             return signed().abs();
         }
 
-        /** The notes' form ||In - Out| x r - H|. It differs from the other where Out exceeds In. */
+        /** The form ||In - Out| x r - H|. It differs from {@link #absolute} where Out exceeds In. */
         public Rational fromStorage() {
             return inflow.minus(outflow).abs().times(taxRate).minus(collected).abs();
         }
@@ -75,7 +75,7 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
 
     /**
      * The signed estimate for indirect taxes: sales x rate - collected, in units of money. GDP and the ratio of tax to
-     * GDP may stand in for sales and rate. The notes square GDP there, which gives no amount of money.
+     * GDP may stand in for sales and rate.
      */
     public static Rational indirect(Rational sales, Rational taxRate, Rational collected) {
         return new Estimate(sales, Rational.ZERO, taxRate, collected).signed();

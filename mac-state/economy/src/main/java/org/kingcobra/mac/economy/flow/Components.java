@@ -17,7 +17,7 @@ import org.jgrapht.graph.SimpleDirectedGraph;
 
 /**
  * The components of a money-flow graph. Within a strongly connected component, money gets from each party to each
- * other: the design notes call that an industry. No payment links two weak components. Each component lists its
+ * other, as in an industry. No payment links two weak components. Each component lists its
  * parties in ascending order.
  *
  * @param strong in topological order, which is the certificate that none can grow: no edge leads to an earlier one

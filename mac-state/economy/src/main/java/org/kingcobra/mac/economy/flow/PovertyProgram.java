@@ -21,9 +21,9 @@ import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 /**
  * Redistribution that minimizes the weighted wealth of the rich minus that of the poor, and harms neither.
  *
- * <p>The linear program of the design notes is unbounded: it conserves nothing, and its only constraint is on counts.
- * This corrected form has transfers from rich to poor as its variables, within the limits of a {@link Policy}. Of
- * several optima it takes the lexicographically most equal one. The Gini coefficient never rises.
+ * <p>The variables of this linear program are transfers from rich to poor, within the limits of a {@link Policy}, so
+ * it conserves money. Of several optima it takes the lexicographically most equal one.
+ * The Gini coefficient never rises.
  *
  * <p>The program separates into two continuous knapsacks (Dantzig, Discrete-Variable Extremum Problems, 1957), so it is
  * solved exactly by sorting. The certificate is a dual solution with a gap of 0.

@@ -90,7 +90,7 @@ public final class BillOfMaterials {
     }
 
     /**
-     * The design notes' estimate: expand {@code depth} levels, and count each unexpanded composite as {@code leafValue}.
+     * Estimates a value. It expands {@code depth} levels, and counts each unexpanded composite as {@code leafValue}.
      * Costs count at their midpoints. The time is at most the depth times the size of the bill.
      */
     public double estimate(String item, int depth, double leafValue) {
