@@ -46,7 +46,7 @@ import org.kingcobra.bft.schema.Shape.Union;
 /**
  * Reads one value. A reader of {@linkplain #ofRequest requests} accepts the bytes that {@link ValueWriter} writes for the
  * given fields, written zeros, and sets and maps in any order, but without duplicates.
- * So every parser finds the same fields in them. Other readers do not check the form.
+ * So every parser finds the same fields in them. Other readers refuse only what parsers read differently.
  *
  * <p>{@link #rest} reads the fields of a struct in any order. A {@link CompiledRecord} first calls a {@code next} method for each field,
  * which saves the dispatch while they come in ascending order. It then passes all that remains to {@link #rest}, so no byte is read twice.
@@ -480,6 +480,11 @@ final class ValueReader {
             require(
                     canonical.equals(bytes) || canonical.equals(withoutZeros(message.getDescriptorForType(), bytes)),
                     "expected known fields, each once, by ascending number");
+        } else if (valuesLeft == Long.MAX_VALUE && !message.toByteString().equals(bytes)) {
+            // A handler may pass a client's bytes. The scan refuses the numbers that parsers read differently.
+            require(
+                    BoundedProtoParser.fieldsLeft(prototype, bytes, Integer.MAX_VALUE) >= 0,
+                    "expected the canonical encoding of a deeply nested message");
         }
         return onNul == null ? message : checkedForNul(message);
     }

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Int64Value;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Type;
@@ -251,6 +254,40 @@ class RecordCodecProperties {
                 requests.stream()
                         .filter(hex -> failure(codec, ByteString.fromHex(hex)).isEmpty())
                         .toList());
+    }
+
+    private record Counted(Int64Value count) {}
+
+    /** A handler may decode a client's bytes. Protocol Buffers 3.25 reads this zero as negative, and 4 as 0. */
+    @Example
+    void noDecoderReadsAPaddedNumberInAGeneratedMessage() throws MalformedStateException {
+        RecordCodec<Counted> codec = RecordCodec.of(Counted.class);
+        ByteString padded = ByteString.fromHex("0a0b08" + "80".repeat(9) + "00");
+        Counted negative = new Counted(Int64Value.of(Long.MIN_VALUE));
+
+        assertThrows(MalformedStateException.class, () -> codec.decode(padded));
+        assertThrows(MalformedStateException.class, () -> codec.decodeAnswer(padded));
+        assertThrows(MalformedStateException.class, () -> codec.decodeRequest(padded, 1));
+        assertEquals(Optional.empty(), codec.tryDecode(padded));
+        assertEquals(negative, codec.decode(codec.encode(negative)));
+    }
+
+    private record Described(DescriptorProto type) {}
+
+    @Example
+    void aDeepGeneratedMessageIsReadBackButHidesNoPaddedNumber() throws MalformedStateException {
+        RecordCodec<Described> codec = RecordCodec.of(Described.class);
+        DescriptorProto deep = DescriptorProto.newBuilder()
+                .addField(FieldDescriptorProto.newBuilder().setNumber(-1))
+                .build();
+        for (int i = 0; i < 20; i++) {
+            deep = DescriptorProto.newBuilder().addNestedType(deep).build();
+        }
+        ByteString stored = codec.encode(new Described(deep));
+        ByteString padded = stored.substring(0, stored.size() - 1).concat(ByteString.fromHex("00"));
+
+        assertEquals(new Described(deep), codec.decode(stored));
+        assertThrows(MalformedStateException.class, () -> codec.decode(padded));
     }
 
     private static String failure(RecordCodec<?> codec, ByteString request) {
