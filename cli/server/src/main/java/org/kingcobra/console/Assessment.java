@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.membership.ReplicaKey;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
@@ -126,6 +127,13 @@ public final class Assessment {
         String name = "replica " + reports.replica();
         String reason = name + " was reported for false reads by " + Html.count(reports.clients(), "client")
                 + ", last at " + reports.last() + ". That is no proof: check its code and its data.";
+        if (!reports.reporters().isEmpty()) {
+            reason += reports.reporters().stream()
+                    .limit(NAMES_SHOWN)
+                    .map(ClientId::toHex)
+                    .collect(Collectors.joining(
+                            ", ", " The latest reports are from ", ". If a report is false, revoke that client."));
+        }
         Optional<EvidenceClass> testimony = Optional.of(EvidenceClass.TESTIMONY);
         found.add(new Finding(Kind.REPORTED_REPLICA, name, name, Owner.OTHER, testimony, reason, Optional.empty()));
     }

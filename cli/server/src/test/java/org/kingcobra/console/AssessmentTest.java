@@ -157,12 +157,23 @@ class AssessmentTest {
     void aReportedReplicaIsANoticeAndNoOutage() {
         ConsoleSnapshot snapshot = snapshot("acme")
                 .withStatus(READY, Optional.empty())
-                .withReported(List.of(new ReportedReplica(2, 3, Instant.EPOCH)));
+                .withReported(List.of(new ReportedReplica(2, 3, Instant.EPOCH, List.of())));
         Assessment assessment = new Assessment(snapshot, Optional.empty());
 
         assertEquals(Severity.INFO, assessment.topics().getFirst().severity());
         assertEquals(Optional.of(1L), assessment.faultsStillTolerated());
         assertHas(between(overview(snapshot), "testimony", "replicas"), "replica 2 was reported", "by 3 clients");
+        assertLacks(overview(snapshot), "revoke that client");
+    }
+
+    @Test
+    void anOperatorSeesTheWholeIdsOfTheReporters() {
+        ClientId reporter = ServiceHarness.identity("reporter").id();
+        ConsoleSnapshot snapshot = snapshot("acme")
+                .withStatus(READY, Optional.empty())
+                .withReported(List.of(new ReportedReplica(2, 1, Instant.EPOCH, List.of(reporter))));
+
+        assertHas(between(overview(snapshot), "testimony", "replicas"), reporter.toHex(), "revoke that client");
     }
 
     @Test

@@ -67,15 +67,17 @@ final class ReadReports {
         return Reply.DONE;
     }
 
-    /** Any client may ask, so the answer names no reporter. */
-    ReportedReplica.Listing list(long nowMicros) {
+    /** Any client may ask, but only an operator learns who has reported, and can revoke a false reporter. */
+    ReportedReplica.Listing list(long nowMicros, boolean namesReporters) {
         Instant oldest = timeOf(nowMicros).minus(SHOWN_FOR);
         List<ReportedReplica> reported = new ArrayList<>();
         configurations.chain().newest().members().forEach((id, member) -> {
             List<Report> recent =
                     of(member.key()).filter(each -> each.time.isAfter(oldest)).toList();
             if (!recent.isEmpty()) {
-                reported.add(new ReportedReplica(id, recent.size(), recent.getFirst().time));
+                List<ClientId> reporters =
+                        namesReporters ? recent.stream().map(Report::client).toList() : List.of();
+                reported.add(new ReportedReplica(id, recent.size(), recent.getFirst().time, reporters));
             }
         });
         return new ReportedReplica.Listing(reported);

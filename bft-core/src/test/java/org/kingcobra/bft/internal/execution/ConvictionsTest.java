@@ -138,10 +138,30 @@ class ConvictionsTest {
     }
 
     private List<String> reported() {
-        Reply listing = group.order(ALICE, AuthorityCommands.reportedReplicas());
-        return Answer.of(listing, RecordCodec.of(ReportedReplica.Listing.class)).orThrow().replicas().stream()
+        return reportsFor(ALICE).stream()
                 .map(each -> each.replica() + " by " + each.clients())
                 .toList();
+    }
+
+    private List<ReportedReplica> reportsFor(Identity reader) {
+        Reply listing = group.order(reader, AuthorityCommands.reportedReplicas());
+        return Answer.of(listing, RecordCodec.of(ReportedReplica.Listing.class))
+                .orThrow()
+                .replicas();
+    }
+
+    @Test
+    void onlyAnOperatorLearnsWhoHasReportedAReplica() {
+        Identity bob = ServiceHarness.identity("bob");
+        for (Identity reporter : List.of(ALICE, bob)) {
+            group.order(reporter, CoreCommands.reportFalseRead(KEYS.get(1).id()))
+                    .orThrow();
+        }
+
+        assertEquals(
+                List.of(bob.id(), ALICE.id()),
+                reportsFor(GovernedExecutor.AUTHORITY).getFirst().reporters());
+        assertEquals(List.of(), reportsFor(ALICE).getFirst().reporters());
     }
 
     @Test
