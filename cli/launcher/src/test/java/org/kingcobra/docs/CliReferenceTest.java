@@ -4,12 +4,20 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.launcher.Launcher;
@@ -33,13 +41,24 @@ class CliReferenceTest {
             [Client commands](client-commands.md) lists the commands of `client` and `gateway`.
             """;
 
+    /** An option that this many commands describe alike is described once. */
+    private static final int SHARED_USES_MIN = 3;
+
+    /** @param name an option's name, or empty for a parameter */
+    private record Row(String name, String text) {}
+
     @Test
     void thePageEqualsTheHelpOfAllCommands() throws IOException {
         CommandLine root = Launcher.COMMANDS.parser();
         List<CommandSpec> commands = subcommands(root.getCommandSpec()).toList();
+        Set<Row> shared = sharedOptions(commands);
         String page = HEADER
                 + commands.stream().map(CliReferenceTest::link).collect(joining(",\n", "\nCommands:\n", ".\n"))
-                + commands.stream().map(command -> section(command, "##")).collect(joining());
+                + "\n## Shared options\n\nThese options mean the same for each command that lists them as shared.\n"
+                + table(shared)
+                + commands.stream()
+                        .map(command -> section(command, "##", shared))
+                        .collect(joining());
         if (Boolean.getBoolean("kingcobra.renew")) {
             Files.writeString(PAGE, page);
         }
@@ -54,19 +73,39 @@ class CliReferenceTest {
                 .distinct();
     }
 
+    private static Stream<CommandSpec> withSubcommands(CommandSpec command) {
+        return Stream.concat(Stream.of(command), subcommands(command).flatMap(CliReferenceTest::withSubcommands));
+    }
+
+    /** Of the options with one name, only the most common description is shared. */
+    private static Set<Row> sharedOptions(List<CommandSpec> commands) {
+        Multiset<Row> uses = commands.stream()
+                .flatMap(CliReferenceTest::withSubcommands)
+                .flatMap(CliReferenceTest::rows)
+                .collect(ImmutableMultiset.toImmutableMultiset());
+        Set<Row> shared = new TreeSet<>(Comparator.comparing(Row::name));
+        Multisets.copyHighestCountFirst(uses).elementSet().stream()
+                .filter(row -> !row.name().isEmpty() && uses.count(row) >= SHARED_USES_MIN)
+                .forEach(shared::add);
+        return ImmutableSet.copyOf(shared);
+    }
+
     private static String link(CommandSpec command) {
         return "[" + command.name() + "](#" + command.name() + ")";
     }
 
-    private static String section(CommandSpec command, String level) {
+    private static String section(CommandSpec command, String level, Set<Row> shared) {
         command.usageMessage().abbreviateSynopsis(true).width(200);
         String synopsis = help(command).synopsis(0);
         return "\n" + level + " " + command.qualifiedName().replaceFirst("^kingcobra ", "") + "\n"
                 + paragraph(command.usageMessage().description())
                 + "\n```text\n" + synopsis.lines().map(String::stripTrailing).collect(joining("\n")) + "\n```\n"
-                + table(command)
+                + table(rows(command).filter(row -> !shared.contains(row)).toList())
+                + names(rows(command).filter(shared::contains).toList())
                 + footer(command.usageMessage().footer())
-                + subcommands(command).map(inner -> section(inner, level + "#")).collect(joining());
+                + subcommands(command)
+                        .map(inner -> section(inner, level + "#", shared))
+                        .collect(joining());
     }
 
     /** Markdown has one sentence a line. */
@@ -81,14 +120,32 @@ class CliReferenceTest {
         return text.isEmpty() ? "" : "\n```text\n" + text.replaceFirst("^\n+", "") + "\n```\n";
     }
 
-    private static String table(CommandSpec command) {
-        String rows = Stream.<ArgSpec>concat(command.positionalParameters().stream(), command.options().stream())
+    private static Stream<Row> rows(CommandSpec command) {
+        return Stream.<ArgSpec>concat(command.positionalParameters().stream(), command.options().stream())
                 .filter(argument -> !argument.hidden() && !argument.inherited() && !isHelp(argument))
-                .map(argument -> "| `" + label(argument).replace("|", "\\|") + "` | "
+                .map(CliReferenceTest::row);
+    }
+
+    private static Row row(ArgSpec argument) {
+        return new Row(
+                argument instanceof OptionSpec option ? option.longestName() : "",
+                "| `" + label(argument).replace("|", "\\|") + "` | "
                         + (argument.isOption() && argument.required() && argument.group() == null ? "required: " : "")
-                        + inOneLine(argument.description()).replace("|", "\\|") + " |\n")
-                .collect(joining());
-        return rows.isEmpty() ? "" : "\n| argument | meaning |\n|---|---|\n" + rows;
+                        + inOneLine(argument.description()).replace("|", "\\|") + " |\n");
+    }
+
+    private static String table(Collection<Row> rows) {
+        return rows.isEmpty()
+                ? ""
+                : rows.stream().map(Row::text).collect(joining("", "\n| argument | meaning |\n|---|---|\n", ""));
+    }
+
+    private static String names(List<Row> shared) {
+        return shared.isEmpty()
+                ? ""
+                : shared.stream()
+                        .map(row -> "`" + row.name() + "`")
+                        .collect(joining(", ", "\n[Shared options](#shared-options): ", ".\n"));
     }
 
     private static boolean isHelp(ArgSpec argument) {
