@@ -6,7 +6,7 @@ import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Window;
 
-/** A fixed rate: KingCobra's prototype sent 10,001 messages in 9.93 s over a broker, neither replicated nor persistent. */
+/** The recorded rate of KingCobra's prototype over a message broker, neither replicated nor persistent. */
 final class BrokerBaseline {
     static final String NAME = "floor";
 

@@ -415,8 +415,8 @@ class ArchitectureTest {
 
     /**
      * Several algorithms of JGraphT 1.5.3 give wrong answers without an error. Boykov-Kolmogorov loses flow on
-     * parallel edges, Goldberg's misses the densest weighted subgraph, and PageRank returns NaN if all edges from a node
-     * weigh 0. Compare an algorithm with brute force before you add it here. Dinic's is right on directed graphs.
+     * parallel edges, Goldberg's misses the densest weighted subgraph, and PageRank returns NaN if all edges from a
+     * node weigh 0. Compare an algorithm with brute force before you add it here. Dinic's is right on directed graphs.
      */
     @Test
     void onlyCheckedAlgorithmsOfJGraphTAreUsed() {

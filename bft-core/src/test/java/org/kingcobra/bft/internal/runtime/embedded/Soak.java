@@ -102,7 +102,7 @@ public final class Soak {
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
-    /** The JVM may skip a requested collection, as Java 17 does while Amazon Corretto Crypto Provider 2.5.0 verifies. */
+    /** A JVM may skip a collection, as Java 17 does while Amazon Corretto Crypto Provider 2.5.0 verifies. */
     public static void collect() {
         long before = fullCollections();
         for (int tries = 0; tries < 100 && fullCollections() == before; tries++) {
