@@ -10,8 +10,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyStore;
@@ -48,6 +46,7 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.bc.BcPKCS12MacCalculatorBuilder;
 import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
 import org.kingcobra.bft.internal.util.Lazy;
+import org.kingcobra.bft.internal.util.OwnerOnly;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
@@ -89,7 +88,7 @@ public final class KeyFiles {
                 "cannot export this identity, because its private key is held by an external signer");
         byte[] content = encode((SigningKey) identity, password);
         try {
-            Files.createFile(file, ownerOnly(file));
+            Files.createFile(file, OwnerOnly.file(file));
             Files.write(file, content, StandardOpenOption.SYNC);
         } catch (FileAlreadyExistsException e) {
             throw new KeyFileException(
@@ -181,14 +180,6 @@ public final class KeyFiles {
         return new X509v3CertificateBuilder(name, serial, FROM, NEVER, name, new SubjectPublicKeyInfo(ed25519, key))
                 .build(new BcEdECContentSignerBuilder(ed25519)
                         .build(new Ed25519PrivateKeyParameters(identity.seed(), 0)));
-    }
-
-    private static FileAttribute<?>[] ownerOnly(Path file) {
-        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
     }
 
     @SuppressWarnings("IllegalCatch") // The parser throws unchecked exceptions of many kinds at a damaged file.

@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.util.OwnerOnly;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Usage;
 
@@ -150,7 +151,7 @@ record HistoryFolder(Path path, Digest historyId) {
 
     /** Moves a file here. It may come from another disk, so the copy is synced first. */
     void take(Path file) throws IOException {
-        Files.createDirectories(path);
+        OwnerOnly.createFolders(path);
         sync(path.resolve(".."));
         write(path.resolve(name(file)), UnsafeByteOperations.unsafeWrap(Files.readAllBytes(file)));
         Files.delete(file);

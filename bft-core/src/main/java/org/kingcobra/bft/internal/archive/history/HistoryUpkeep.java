@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +28,7 @@ import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.internal.util.FolderLock;
+import org.kingcobra.bft.internal.util.OwnerOnly;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.internal.util.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.Configuration;
@@ -123,7 +123,7 @@ public final class HistoryUpkeep implements AutoCloseable {
         folder = HistoryFolder.in(parent, group.genesis().groupId(), historyId);
         groupStart = ChainPoint.startOf(group).sequence();
         groupId = group.genesis().groupId();
-        Files.createDirectories(folder.path());
+        OwnerOnly.createFolders(folder.path());
         HistoryFolder.sync(parent);
         retention = new HistoryRetention(folder, host.options(), group.rules().pageBytes());
         for (GroupConfig lost : Iterables.skip(CertifiedHistory.lineage(group), 1)) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.util.OwnerOnly;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -41,7 +42,7 @@ public final class RebuiltBatches {
                                 batch, each.root(), each.leafCount(), each.breakers(), Optional.empty(), after));
                 bytes += batch.bytes();
             }
-            Files.createDirectories(folder.path());
+            OwnerOnly.createFolders(folder.path());
             folder.write(folder.newFile(start), BatchRangeCodec.compact(range));
         }
     }

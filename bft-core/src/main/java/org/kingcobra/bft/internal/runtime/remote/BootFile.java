@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.storage.log.LogSalvage;
 import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
 import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.util.FolderLock;
+import org.kingcobra.bft.internal.util.OwnerOnly;
 import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.model.Digest;
 
@@ -39,7 +40,7 @@ final class BootFile implements AutoCloseable {
     BootFile(Path data, Startup.Settings self) throws IOException {
         this.self = self;
         this.data = data;
-        this.file = Files.createDirectories(data.resolve(FOLDER)).resolve("record");
+        this.file = OwnerOnly.createFolders(data.resolve(FOLDER)).resolve("record");
         this.lock = FolderLock.take(data.resolve(FOLDER), "lock");
         try {
             load();

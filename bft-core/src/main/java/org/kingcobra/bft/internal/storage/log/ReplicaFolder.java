@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.util.FolderLock;
+import org.kingcobra.bft.internal.util.OwnerOnly;
 
 /**
  * Provides access to the files in a replica's data folder, and locks the folder while it is open. Only one thread may
@@ -105,7 +107,7 @@ final class ReplicaFolder implements Closeable {
         Path above = folder.getParent();
         if (above != null && !Files.isDirectory(folder)) {
             create(above);
-            Files.createDirectories(folder);
+            OwnerOnly.createFolders(folder);
             syncNames(above);
         }
     }
@@ -341,7 +343,11 @@ final class ReplicaFolder implements Closeable {
         private FileChannel open() throws IOException {
             if (channel.isEmpty()) {
                 channel = Optional.of(FileDescriptors.open(
-                        path, () -> FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)));
+                        path,
+                        () -> FileChannel.open(
+                                path,
+                                EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                                OwnerOnly.file(path))));
             }
             return channel.get();
         }
