@@ -65,8 +65,8 @@ public final class MarketCommands {
      * @param timeFrameMicros how long the provider may take; 0 stands for the longest time frame
      * @param warrantyPercent the share of the price that each delivery locks, and that a lost case takes. If empty, it is
      *     {@link OrderTerms#DEFAULT_WARRANTY_PERCENT}. A type without a dispute window has no warranty
-     * @param lossMax the most that the provider is ready to lose in this type from now on. The market refuses each sale
-     *     whose warranty could take it beyond that
+     * @param lossMax the most that the provider is ready to lose in this type, including what its earlier offers have
+     *     lost. The market refuses each sale whose warranty could take it beyond that
      * @param sizes the size limits of the type, which the provider accepts; if empty, {@link SizeLimits#DEFAULT}
      */
     public record RegisterOffer(

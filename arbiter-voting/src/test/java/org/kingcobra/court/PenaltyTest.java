@@ -1,6 +1,7 @@
 package org.kingcobra.court;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.court.CourtFixture.GOOD;
 import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.POOR;
@@ -17,12 +18,14 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.CourtFixture.Trader;
+import org.kingcobra.market.ListCheapestOffers;
 import org.kingcobra.market.MarketCommands;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.DefineType;
@@ -196,5 +199,42 @@ class PenaltyTest {
                         .get(0)
                         .providers());
         selling.close();
+    }
+
+    @Test
+    void serveRisksNoWarrantyWithoutALimit() {
+        TypedMarket market = new TypedMarket(seller.client, never -> {});
+        assertRefusedWith("withLossMax", serve(market, PRICE));
+
+        serve(market, 0).orThrow().close();
+        serve(market.withWarrantyPercent(0), PRICE).orThrow().close();
+    }
+
+    @Test
+    void aRestartKeepsTheCountOfLostWarranties() {
+        seller.stop();
+        TypedMarket market = new TypedMarket(seller.client, never -> {});
+        for (int run = 0; run < 2; run++) {
+            Client.Subscription selling = serve(market.withLossMax(50), PRICE).orThrow();
+            rival.litigant.dispute(rival.order(seller)).join();
+            court.run();
+            selling.close();
+        }
+        assertEquals(960, seller.balance());
+        assertRefusedWith("has lost 40", serve(market.withLossMax(50), PRICE));
+
+        Client.Subscription repaired = serve(market.withLossMax(70), PRICE).orThrow();
+        assertEquals(
+                30, rival.client.call(new ListCheapestOffers(GOODS)).getFirst().lossLeft());
+        repaired.close();
+    }
+
+    private static Answer<Client.Subscription> serve(TypedMarket market, long price) {
+        return market.serveBytes(GOODS, price, CourtFixture.FRAME, order -> POOR)
+                .join();
+    }
+
+    private static void assertRefusedWith(String advice, Answer<?> answer) {
+        assertTrue(!answer.isDone() && answer.explanation().contains(advice), answer::toString);
     }
 }

@@ -152,7 +152,7 @@ class RoutingTest {
     void buyAcceptsItsGoodsAndSoNeverFillsABond() {
         var twice = RequestSchema.of(2, "twice", Long.class, Long.class).withDisputeWindow(WINDOW);
         for (Trader seller : List.of(cheap, dear)) {
-            TypedMarket shop = new TypedMarket(seller.client, never -> {});
+            TypedMarket shop = new TypedMarket(seller.client, never -> {}).withLossMax(1_000);
             shop.define(twice).join().orThrow();
             shop.serve(twice, PRICE, FRAME, x -> 2 * x).join().orThrow();
         }

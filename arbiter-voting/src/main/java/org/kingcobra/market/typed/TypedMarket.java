@@ -14,6 +14,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.CourtCommands;
@@ -96,8 +97,8 @@ public final class TypedMarket {
     }
 
     /**
-     * A market in which each {@code serve} loses at most this amount in disputes. It sells only while its lost and locked
-     * warranties stay within the amount. A new {@code serve} of the type begins a new count of the lost ones.
+     * A market in which the seller loses at most this amount in the disputes of each type. It sells only while its lost and
+     * locked warranties stay within the amount. The group keeps the count of the lost ones across restarts.
      */
     public TypedMarket withLossMax(long amount) {
         return new TypedMarket(client, retryTimer, warrantyPercent, Optional.of(amount), concurrency);
@@ -148,7 +149,8 @@ public final class TypedMarket {
      * handler may get an order again. Only one reply is paid.
      *
      * <p>In a group with a court the client must be a member. If the type has a dispute window, the subscription also
-     * defends the seller as {@link Litigant.Policy#DEFAULT} says. Each reply then locks a warranty: see {@link #withLossMax}.
+     * defends the seller as {@link Litigant.Policy#DEFAULT} says. Each reply then locks a warranty, so the offer is refused
+     * as {@link MarketStatus#WARRANTY_NOT_COVERED} without {@link #withLossMax}, unless the price or the warranty is 0.
      *
      * @param price in the ledger's unit of value
      * @param timeFrame how long a reply may take, at most 7 days; zero stands for 7 days
@@ -188,6 +190,12 @@ public final class TypedMarket {
 
     private CompletableFuture<Answer<Client.Subscription>> offer(
             DefineType type, long price, Duration timeFrame, Seller.Handler handler, Litigant.Policy policy) {
+        if (lossMax.isEmpty() && type.terms().isDisputable() && price > 0 && !warrantyPercent.equals(Optional.of(0))) {
+            return CompletableFuture.completedFuture(Answer.refused(
+                    Statuses.of(MarketStatus.WARRANTY_NOT_COVERED),
+                    "the seller has no limit on its loss, so disputes could take all its money: call withLossMax before"
+                            + " serve, or pass --loss-max to sell"));
+        }
         long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
         return client.submit(new RegisterOffer(
                         type.type(), type.name(), price, micros, type.schema(), warrantyPercent, lossMax, type.sizes()))

@@ -140,7 +140,7 @@ class ArbitrationIT {
         check("client --as bob define 2 scans 3600 262144", "defined=scans");
         check("client --as bob offer 2 scans 10 60", "offered=...");
         background.execute(() -> run("arbiter --as " + arbiters.replace(' ', ',') + " --judge ./judge.sh"));
-        background.execute(() -> run("client --as bob --concurrency 2 sell 2 10 60 cat"));
+        background.execute(() -> run("client --as bob --concurrency 2 --loss-max 100 sell 2 10 60 cat"));
 
         check("client --as alice --input " + order + " request 2 10", "request=...");
         check("client show alice/...", "state=REPLIED provider=bob price=10 text=\"" + text + "\"");

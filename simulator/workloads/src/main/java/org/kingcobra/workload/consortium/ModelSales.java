@@ -91,6 +91,9 @@ final class ModelSales {
     /** A real clock lengthens a delay by up to this much. */
     final long lagMicros;
 
+    /** The lost warranties, which outlast an offer. */
+    private final Map<Shelf, Long> losses = new LinkedHashMap<>();
+
     /** The prices that the authority has refunded. */
     private final Map<RequestId, Long> refunds = new TreeMap<>();
 
@@ -186,10 +189,9 @@ final class ModelSales {
                 ? (offer.price() * offer.warrantyPercent().orElse(200) + 99) / 100
                 : 0;
         Shelf shelf = new Shelf(offer.type(), seller);
-        journal.put(
-                offers,
-                shelf,
-                new Quotation(shelf, offer.price(), warranty, offer.lossMax().orElse(Long.MAX_VALUE)));
+        long lossLeft = Math.max(0, offer.lossMax().orElse(Long.MAX_VALUE) - losses.getOrDefault(shelf, 0L));
+        unless(losses.getOrDefault(shelf, 0L) == 0 || warranty <= lossLeft, MarketStatus.WARRANTY_NOT_COVERED);
+        journal.put(offers, shelf, new Quotation(shelf, offer.price(), warranty, lossLeft));
     }
 
     void withdraw(Shelf shelf) {
@@ -380,6 +382,8 @@ final class ModelSales {
         long lost = sale.warranty();
         balances.bonds.add(sale.seller(), -sale.ofBond());
         balances.take(sale.seller(), lost - sale.ofBond());
+        journal.put(
+                losses, sale.quote().shelf(), losses.getOrDefault(sale.quote().shelf(), 0L) + lost);
         Quotation offer = offers.get(sale.quote().shelf());
         if (offer != null) {
             journal.put(
