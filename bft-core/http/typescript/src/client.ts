@@ -5,6 +5,7 @@ import { type Type, decode, encode, record } from "./codec.js";
 import type { Operation, RequestId, Signer } from "./envelope.js";
 import { ASK_TIME, EXECUTE_ONCE, NotSentError, named, once, orderedRead, signWith } from "./envelope.js";
 import { Gateway, pause } from "./gateway.js";
+import { hashesFor } from "./omitted.js";
 import { type Proven, REPLY, type Reply } from "./receipt.js";
 import { type Trust, entryOf, typesOf } from "./trust.js";
 
@@ -283,7 +284,9 @@ export class Client<Paths = unknown> {
 
   #request(name: string, request: unknown) {
     const entry = entryOf(this.#trust, name);
-    return { entry, operation: named(entry, encode(this.#types[entry.type], request, entry.name)) };
+    const type = this.#types[entry.type];
+    const body = encode(type, request, entry.name);
+    return { entry, operation: named({ ...entry, typeHashes: hashesFor(type, request, entry.typeHashes) }, body) };
   }
 
   #clientOf(key: string): Promise<string> {

@@ -8,6 +8,7 @@ import { concat, fromHex, hex, sha256 } from "../dist/bytes.js";
 import { Client, NoAnswerError, NotSentError, signerOf } from "../dist/client.js";
 import { decode, encode, record } from "../dist/codec.js";
 import { ASK_TIME, EXECUTE_ONCE, named, once, orderedRead, seal, signerFromPem } from "../dist/envelope.js";
+import { hashesFor } from "../dist/omitted.js";
 import { InvalidReceiptError, ReceiptCheck, pagesOf, rootOf } from "../dist/receipt.js";
 import { entryOf, typesOf } from "../dist/trust.js";
 
@@ -48,6 +49,20 @@ test("a number of a widened field is never cut", () => {
   const read = count => decode(record({ count: "INT32" }), encode(record({ count: "INT64" }), { count }));
   assert.deepEqual(read(-1), { count: -1 });
   assert.throws(() => read(2 ** 32), /renew the trust file/);
+});
+
+test("a request that omits a later field has the hashes of a program that lacks it", () => {
+  const contact = record({ name: "STRING", phone: "STRING", "mail?": "STRING" });
+  contact.members.forEach((member, index) => (member.since = index + 1));
+  const save = record({ "contacts*": contact });
+  const sent = fields => hashesFor(save, { contacts: [{ name: "Desk", ...fields }] }, "333333332222222211111111");
+  assert.equal(sent({}), "11111111");
+  assert.equal(sent({ mail: "a@b" }), "11111111");
+  assert.equal(sent({ phone: "" }), "2222222211111111");
+  assert.equal(sent({ phone: "", mail: null }), "333333332222222211111111");
+  for (const { name, value } of vectors.values) {
+    assert.equal(hashesFor(typeOf(name), value, "11111111"), "11111111");
+  }
 });
 
 const der = Buffer.from(`302e020100300506032b657004220420${vectors.seed}`, "hex").toString("base64");
