@@ -97,8 +97,8 @@ public final class TypedMarket {
     }
 
     /**
-     * A market in which the seller loses at most this amount in the disputes of each type. It sells only while its lost and
-     * locked warranties stay within the amount. The group keeps the count of the lost ones across restarts.
+     * A market in which the seller loses at most this amount in the disputes of each type. It sells only while its
+     * lost and locked warranties stay within the amount. The group keeps the count of the lost ones across restarts.
      */
     public TypedMarket withLossMax(long amount) {
         return new TypedMarket(client, retryTimer, warrantyPercent, Optional.of(amount), concurrency);
@@ -149,8 +149,8 @@ public final class TypedMarket {
      * handler may get an order again. Only one reply is paid.
      *
      * <p>In a group with a court the client must be a member. If the type has a dispute window, the subscription also
-     * defends the seller as {@link Litigant.Policy#DEFAULT} says. Each reply then locks a warranty, so the offer is refused
-     * as {@link MarketStatus#WARRANTY_NOT_COVERED} without {@link #withLossMax}, unless the price or the warranty is 0.
+     * defends the seller as {@link Litigant.Policy#DEFAULT} says. Each reply then locks a warranty, so the offer is
+     * refused as {@link MarketStatus#WARRANTY_NOT_COVERED} without {@link #withLossMax}, unless the warranty is 0.
      *
      * @param price in the ledger's unit of value
      * @param timeFrame how long a reply may take, at most 7 days; zero stands for 7 days
