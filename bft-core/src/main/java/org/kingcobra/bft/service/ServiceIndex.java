@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +87,8 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
      */
     private final RunMap postings;
 
+    private final PostingMoves moves;
+
     /** The versions in which a backfill adds or moves postings. */
     private final TreeSet<Integer> builds = new TreeSet<>();
 
@@ -106,6 +109,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         state.declare(new Declaration(Declaration.Kind.INDEX, this.name, since, indexKeys, Optional.empty()));
         checkUnfilled();
         this.postings = RunMap.in(state.space(), "$index." + this.name);
+        this.moves = new PostingMoves(state.space().journal());
         if (since > map.since()) {
             buildIn(since);
         }
@@ -244,21 +248,24 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         Optional<SortKey> before = indexKeyOf(old).map(IndexKey::stored);
         Optional<IndexKey> wanted = indexKeyOf(next);
         Optional<SortKey> after = wanted.map(IndexKey::stored);
-        boolean moves = !after.equals(before);
-        Optional<SortKey> removed = before.filter(indexKey -> moves).map(indexKey -> indexKey.followedBy(key));
+        boolean isMoved = !after.equals(before);
+        Optional<SortKey> removed = before.filter(indexKey -> isMoved).map(indexKey -> indexKey.followedBy(key));
         checkState(
                 removed.map(posting -> postings.get(posting) != null).orElse(true),
                 "the function of the index %s returns a different key for a stored value than before:"
                         + " compute the key from the value alone",
                 name);
-        if (!isRewrite && (moves || isFilling())) {
+        if (!isRewrite && (isMoved || isFilling())) {
             wanted.filter(IndexKey::isExclusive).ifPresent(indexKey -> requireUnique(indexKey, old));
         }
 
         return new Change(chargedBytes(before, key), chargedBytes(after, key), () -> {
-            if (moves) {
-                before.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), markOf(indexKey), null));
-                after.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), null, markOf(indexKey)));
+            if (isMoved) {
+                Optional<Map.Entry<SortKey, ByteString>> added =
+                        after.map(indexKey -> Map.entry(indexKey.followedBy(key), markOf(indexKey)));
+                removed.ifPresent(posting -> postings.write(posting, markOf(before.orElseThrow()), null));
+                added.ifPresent(posting -> postings.write(posting.getKey(), null, posting.getValue()));
+                moves.add(removed, added);
             }
         });
     }
@@ -352,6 +359,11 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         @Override
         public RunMap sorted() {
             return readyPostings();
+        }
+
+        @Override
+        public Iterator<Map.Entry<SortKey, ByteString>> entries(RunMap sorted, KeyBounds bounds, boolean isReversed) {
+            return moves.entries(sorted, bounds, isReversed);
         }
 
         @Override
