@@ -153,15 +153,13 @@ public final class EventFeed<E> implements Client.Subscription {
             try {
                 pageOf(read).ifPresent(this::deliver);
             } catch (RuntimeException | Error e) {
-                idle();
+                if (takeDue()) {
+                    io.executor().accept(this::run);
+                }
                 throw e;
             }
             isMoreDue = takeDue();
         }
-    }
-
-    private synchronized void idle() {
-        isBusy = false;
     }
 
     private void deliver(EventPage<E> page) {
@@ -170,8 +168,23 @@ public final class EventFeed<E> implements Client.Subscription {
         }
         for (EventPage.Event<E> event : page.events()) {
             if (!isClosed) {
-                listener.accept(event.value());
+                hear(event);
             }
+        }
+    }
+
+    /** A failed listener may have done any part of its work, so its event counts as a gap and is not repeated. */
+    @SuppressWarnings("IllegalCatch") // It is thrown again, for the executor to log it or to fail a test.
+    private void hear(EventPage.Event<E> event) {
+        try {
+            listener.accept(event.value());
+        } catch (RuntimeException | Error e) {
+            if (!isClosed) {
+                onGap(
+                        new IllegalStateException("the listener has failed at the position " + event.position(), e),
+                        () -> follower.seek(event.position()));
+            }
+            throw e;
         }
     }
 

@@ -262,8 +262,8 @@ final class LossyClient implements UntypedClient, VirtualTime {
     @Override
     public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
         synchronized (scheduler) {
-            EventFeed.Io io = new EventFeed.Io(this::readEvents, task -> scheduler.schedule(0, task));
-            EventFeed<E> feed = new EventFeed<>(this, type, subject, event -> hear(() -> listener.accept(event)), io);
+            EventFeed.Io io = new EventFeed.Io(this::readEvents, task -> scheduler.schedule(0, () -> hear(task)));
+            EventFeed<E> feed = new EventFeed<>(this, type, subject, listener, io);
             feeds.add(feed.start(scheduler::await));
             return feed;
         }
@@ -278,14 +278,14 @@ final class LossyClient implements UntypedClient, VirtualTime {
         });
     }
 
-    private void hear(Runnable listener) {
+    private void hear(Runnable feed) {
         try {
-            listener.run();
+            feed.run();
         } catch (ClientException | CompletionException e) {
             if (!(Throwables.getRootCause(e) instanceof ClientException)) {
                 throw e;
             }
-            // A real client logs this and goes on.
+            // A real client only logs this. The feed has ended, or told its callback.
             faults.record(name + ": a call of a listener failed, event", NetworkFaults.NEVER);
         }
     }

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
@@ -202,6 +203,41 @@ class UnreliableNetworkTest {
         }
         network.settle();
         assertEquals(LongStream.rangeClosed(1, 30).boxed().toList(), heard);
+    }
+
+    private Client.Subscription listenAndFailOnce(List<Long> heard) {
+        Client client = network.client("a");
+        return client.on(Added.class, added -> {
+            if (added.total() == 2) {
+                network.inject(Fault.LOSE_ANSWER);
+                client.call(new Add());
+            }
+            heard.add(added.total());
+        });
+    }
+
+    private void addThreeTimes() {
+        LongStream.range(0, 3).forEach(_ -> harness.client("b").call(new Add()));
+        network.settle();
+    }
+
+    @Test
+    void aListenerWhoseCallFailsEndsInsteadOfSkippingItsEvent() {
+        List<Long> heard = new ArrayList<>();
+        Client.Subscription subscription = listenAndFailOnce(heard);
+        addThreeTimes();
+        List<RuntimeException> failures = new ArrayList<>();
+        subscription.onFailure(failures::add);
+        assertEquals(List.of(1L), heard);
+        assertInstanceOf(IndeterminateOutcomeException.class, failures.get(0).getCause());
+    }
+
+    @Test
+    void aCallbackLearnsOfTheFailedEventAndItsListenerGetsTheNext() {
+        List<Long> heard = new ArrayList<>();
+        listenAndFailOnce(heard).onFailure(failure -> heard.add(failure instanceof ClientException ? -1L : 0L));
+        addThreeTimes();
+        assertEquals(List.of(1L, 0L, 3L, 4L), heard);
     }
 
     @Test
