@@ -34,8 +34,8 @@ class IndexMovesTest {
     /** Gives each id the rank 10 * id, and loops over the ranks below {@link #END}. */
     record Loop(boolean isReversed, List<Write> writes) implements Command<Met> {}
 
-    private final Client client = ServiceHarness.with(Services.mount("ranks", IndexMovesTest::define))
-            .client("alice");
+    private final Client client =
+            ServiceHarness.with(Services.mount("ranks", IndexMovesTest::define)).client("alice");
 
     private static Done define(Definition service) {
         ServiceMap<Integer, Integer> ranks = service.map("ranks", Integer.class, Integer.class);
