@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import javax.sql.DataSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
@@ -46,6 +47,7 @@ final class Projector<E> implements AutoCloseable {
 
     private final SqlProjection<E> projection;
     private final PositionRow row;
+    private final DataSource source;
     private final EventFollower<E> follower;
 
     /** Reads only the end of the stream, for the lag. */
@@ -72,6 +74,7 @@ final class Projector<E> implements AutoCloseable {
     Projector(SqlProjection<E> projection, Client client, SqlProjection.Database database) {
         this.projection = projection;
         row = new PositionRow(projection.name(), database);
+        source = database.source();
         follower = projection.follow(client);
         end = projection.follow(client);
         end.seekToNewest();
@@ -127,13 +130,12 @@ final class Projector<E> implements AutoCloseable {
         hasPageSinceSeek = true;
         if (from.equals(LOAD)) {
             isCaughtUp = false;
-            commit(
-                    page.position(),
-                    projection
-                            .initialLoad()
-                            .orElseThrow(
-                                    () -> new IllegalStateException(
-                                            "the stored position asks for an initial load, but this release has none: call withInitialLoad")));
+            Runnable load = projection
+                    .initialLoad()
+                    .orElseThrow(
+                            () -> new IllegalStateException(
+                                    "the stored position asks for an initial load, but this release has none: call withInitialLoad"));
+            commit(page.position(), () -> NulReplacement.during(source, load));
             followed = Optional.empty(); // The page after a seek shows whether events came during the load.
         } else if (write(page)) {
             isCaughtUp = page.isCaughtUp();

@@ -485,4 +485,24 @@ class ProjectorTest {
                 texts.stream().map(text -> text.replace('\0', '\u2400')).toList(),
                 sql.queryForList("select text from notes", String.class));
     }
+
+    @Test
+    void anInitialLoadWritesANulAsItsSymbolInTheSameTransaction() throws InterruptedException {
+        sql.execute("create table notes (text varchar check (position(char(0), text) = 0))");
+        SqlProjection<Tally.Added> notes = SqlProjection.of("notes", "tally", Tally.Added.class, event -> {})
+                .withInitialLoad(() -> {
+                    sql.update("insert into notes values (?)", "a\0");
+                    sql.batchUpdate("insert into notes values (?)", List.<Object[]>of(new Object[] {"b\0"}));
+                    new TransactionTemplate(transactions)
+                            .executeWithoutResult(_ -> sql.execute("insert into notes values ('c\0')"));
+                    assertEquals(0, failingAmount, "a bug");
+                });
+        Projector<?> projector = new Projector<>(notes, client, new SqlProjection.Database(source, transactions));
+        failingAmount = 1;
+        assertFails(projector, "a bug");
+        failingAmount = 0;
+        assertProjects(projector);
+        assertEquals(
+                List.of("a\u2400", "b\u2400", "c\u2400"), sql.queryForList("select text from notes", String.class));
+    }
 }
