@@ -28,7 +28,7 @@ public record HeapShares(long heapBytes, int replicas) {
         void check(ByteString payload) {
             checkArgument(
                     payload.size() <= bytes,
-                    "expected a payload of at most %s bytes, got %s (docs/how-to/use-timers.md shows how to split it): %s",
+                    "expected a payload of at most %s bytes, got %s: %s",
                     bytes,
                     payload.size(),
                     reason);
@@ -44,7 +44,7 @@ public record HeapShares(long heapBytes, int replicas) {
         int carried = envelopeBytesMax - Limits.ENVELOPE_OVERHEAD_BYTES;
         long affordable = Math.max(PAYLOAD_BYTES_MIN, (heapBytes - BASE_BYTES) / 12 / replicas);
         return carried <= affordable
-                ? new PayloadLimit(carried, "that is this group's limit for an envelope")
+                ? new PayloadLimit(carried, "that is this group's limit for an envelope, so send less in one request")
                 : new PayloadLimit(
                         (int) affordable,
                         "a Java heap of " + (heapBytes >> 20) + " MB is too small for the copies that " + replicas

@@ -41,4 +41,14 @@ class HeapSharesTest {
     void theSmallestHeapStillTakesSmallPayloads() {
         assertEquals(64 << 10, limit(16).bytes());
     }
+
+    @Test
+    void aPayloadAboveAnEnvelopeGetsAdviceThatFitsAnyCommand() {
+        ByteString larger = ByteString.copyFrom(new byte[WHOLE + 1]);
+        assertEquals(
+                "expected a payload of at most " + WHOLE + " bytes, got " + (WHOLE + 1)
+                        + ": that is this group's limit for an envelope, so send less in one request",
+                assertThrows(IllegalArgumentException.class, () -> limit(256).check(larger))
+                        .getMessage());
+    }
 }
