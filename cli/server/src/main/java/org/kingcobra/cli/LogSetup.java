@@ -40,13 +40,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /** Starts the log, unless the operator has chosen another provider. The setting is a level, or a file of Logback. */
-    public static void start(String setting) throws UsageException {
+    public static void start(String setting) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
             apply(loggers, setting);
         }
     }
 
-    static void apply(LoggerContext loggers, String setting) throws UsageException {
+    static void apply(LoggerContext loggers, String setting) {
         for (String word : List.of("m", "msg", "message")) {
             PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, SafeMessage::new);
         }
@@ -79,10 +79,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
     }
 
-    private static void read(LoggerContext loggers, File file) throws UsageException {
+    private static void read(LoggerContext loggers, File file) {
         if (!file.isFile()) {
-            throw new UsageException(SafeText.line("invalid " + VARIABLE
-                    + ": expected off, error, warn, info, debug or a Logback configuration file, got " + file));
+            throw new UsageException("invalid " + VARIABLE
+                    + ": expected off, error, warn, info, debug or a Logback configuration file, got " + file);
         }
         JoranConfigurator reader = new JoranConfigurator();
         reader.setContext(loggers);
@@ -103,7 +103,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     private static UsageException unusable(File file, String reason) {
-        return new UsageException(SafeText.line("invalid log configuration " + file + ": " + reason));
+        return new UsageException("invalid log configuration " + file + ": " + reason);
     }
 
     /** A message may quote an untrusted client, which must neither forge a line nor act on a terminal. */

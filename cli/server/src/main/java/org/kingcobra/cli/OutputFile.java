@@ -12,18 +12,17 @@ public final class OutputFile {
     private OutputFile() {}
 
     /** Checks that the file can be written. Call it before the work that produces the content. */
-    public static void check(Path file) throws UsageException {
-        Optional<String> obstacle = obstacle(file);
-        if (obstacle.isPresent()) {
-            throw refusal(file, obstacle.get());
-        }
+    public static void check(Path file) {
+        obstacle(file).ifPresent(obstacle -> {
+            throw refusal(file, obstacle);
+        });
     }
 
-    public static void write(Path file, String text) throws UsageException {
+    public static void write(Path file, String text) {
         write(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    public static void write(Path file, byte[] bytes) throws UsageException {
+    public static void write(Path file, byte[] bytes) {
         try {
             Files.write(file, bytes);
         } catch (IOException e) {

@@ -23,4 +23,13 @@ public final class RetiredKeyCaveat {
                         + ", but may be outdated. Before you act against replica " + accused.replicaId()
                         + ", compare its key in 'kingcobra status'.";
     }
+
+    /** The members with which an accusation in JSON begins. */
+    public static JsonObject json(ReplicaKey accused) {
+        return new JsonObject()
+                .with("replica", accused.replicaId())
+                .with("key", accused.key())
+                .with("party", accused.party())
+                .with("knownRetired", accused.isRetired());
+    }
 }

@@ -12,7 +12,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.text.SafeText;
 
 /**
  * Loads the services of a {@code --class-path}, and their libraries.
@@ -72,7 +71,7 @@ final class ServiceClassLoader extends URLClassLoader {
     }
 
     /** @throws UsageException if the class path holds a newer version of a library that the server shares with the services */
-    void checkVersions() throws UsageException {
+    void checkVersions() {
         try (URLClassLoader alone = new URLClassLoader(getURLs(), getPlatformClassLoader())) {
             // Generated code refuses an older runtime, even of the same minor version.
             check("com.google.protobuf:protobuf-java", protobufVersion(alone), protobufVersion(getParent()), 3);
@@ -80,20 +79,19 @@ final class ServiceClassLoader extends URLClassLoader {
                 check(artifact, mavenVersion(alone, artifact), mavenVersion(getParent(), artifact), 2);
             }
         } catch (IOException e) {
-            throw new UsageException(SafeText.line("invalid --class-path: " + e.getMessage()));
+            throw new UsageException("invalid --class-path: " + e.getMessage());
         }
     }
 
-    private static void check(String artifact, String services, String server, int comparedNumbers)
-            throws UsageException {
+    private static void check(String artifact, String services, String server, int comparedNumbers) {
         Matcher given = VERSION.matcher(services);
         Matcher own = VERSION.matcher(server);
         if (given.matches()
                 && own.matches()
                 && Arrays.compare(numbers(given, comparedNumbers), numbers(own, comparedNumbers)) > 0) {
-            throw new UsageException(SafeText.line("--class-path holds " + artifact + " " + services
+            throw new UsageException("--class-path holds " + artifact + " " + services
                     + ", but the services must share the server's version, " + server
-                    + ". Build them with that version, or run the replica in your own application with Replicas.join"));
+                    + ". Build them with that version, or run the replica in your own application with Replicas.join");
         }
     }
 

@@ -10,7 +10,6 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,7 +90,7 @@ public final class StandardServices {
             };
         }
 
-        Mount mount(Map<String, String> settings, boolean grantsMarket) throws UsageException {
+        Mount mount(Map<String, String> settings, boolean grantsMarket) {
             ClientId authority = ClientId.AUTHORITY;
             return switch (this) {
                 case LEDGER -> {
@@ -164,7 +163,7 @@ public final class StandardServices {
      * @param choice {@code all}, {@code none}, or names such as {@code ledger,market}
      * @throws UsageException if a name is unknown, or a service needs one that is not named
      */
-    public static Map<String, String> select(String choice, Map<String, String> all) throws UsageException {
+    public static Map<String, String> select(String choice, Map<String, String> all) {
         Set<Standard> chosen = parse(choice);
         Map<String, String> settings = new LinkedHashMap<>(all);
         settings.keySet().retainAll(settingNames(chosen));
@@ -175,7 +174,7 @@ public final class StandardServices {
     }
 
     /** The settings with further services, which get their defaults. */
-    private static Map<String, String> extend(Map<String, String> settings, String added) throws UsageException {
+    private static Map<String, String> extend(Map<String, String> settings, String added) {
         Set<Standard> wanted = Sets.union(chosen(settings), parse(added));
         Map<String, String> extended = new LinkedHashMap<>(settings);
         select(added, settings(List.of())).forEach(extended::putIfAbsent);
@@ -183,7 +182,7 @@ public final class StandardServices {
         return extended;
     }
 
-    private static Set<Standard> parse(String choice) throws UsageException {
+    private static Set<Standard> parse(String choice) {
         Set<Standard> all = EnumSet.allOf(Standard.class);
         Set<Standard> chosen = EnumSet.noneOf(Standard.class);
         if (choice.equals("all") || choice.equals("none")) {
@@ -205,7 +204,7 @@ public final class StandardServices {
         return chosen;
     }
 
-    private static Set<Standard> chosen(Map<String, String> settings) throws UsageException {
+    private static Set<Standard> chosen(Map<String, String> settings) {
         boolean hasNone = settings.containsKey(REQUEST_ID_SECONDS) && !settings.containsKey(SUPPLY_CAP);
         return parse(settings.getOrDefault(CHOICE, hasNone ? "none" : "all"));
     }
@@ -221,7 +220,7 @@ public final class StandardServices {
      *
      * @throws UsageException if a setting is missing, unknown or malformed
      */
-    public static List<Mount> mounts(Map<String, String> settings) throws UsageException {
+    public static List<Mount> mounts(Map<String, String> settings) {
         return mounts(settings, "none");
     }
 
@@ -229,48 +228,44 @@ public final class StandardServices {
      * The same with services that were added later. The ledger's configuration never changes, so it has a grant only for a market that
      * the group has had from its start. The court needs none, and only its issuer can give a grant in a further asset.
      */
-    static List<Mount> mounts(Map<String, String> initial, String added) throws UsageException {
+    static List<Mount> mounts(Map<String, String> initial, String added) {
         Map<String, String> settings = added.equals("none") ? initial : extend(initial, added);
         if (!areStandard(settings)) {
-            throw new UsageException(SafeText.line("the group's service settings are wrong: expected "
+            throw new UsageException("the group's service settings are wrong: expected "
                     + settingNames(chosen(settings)) + ", and optionally " + MARKET_ASSET + ", "
-                    + IdempotencyService.BUDGET_SETTING + " and names like SERVICE.NAME, got " + settings.keySet()));
+                    + IdempotencyService.BUDGET_SETTING + " and names like SERVICE.NAME, got " + settings.keySet());
         }
-        List<Mount> mounts = new ArrayList<>();
-        for (Standard each : chosen(settings)) {
-            mounts.add(each.mount(settings, hasInitialGrant(initial)));
-        }
-        mounts.add(requestIds(settings));
-        return List.copyOf(mounts);
+        Stream<Mount> chosen = chosen(settings).stream().map(each -> each.mount(settings, hasInitialGrant(initial)));
+        return Stream.concat(chosen, Stream.of(requestIds(settings))).toList();
     }
 
-    private static boolean hasInitialGrant(Map<String, String> initial) throws UsageException {
+    private static boolean hasInitialGrant(Map<String, String> initial) {
         return chosen(initial).contains(Standard.MARKET) && marketAsset(initial).equals(Asset.FIRST);
     }
 
-    private static String marketAsset(Map<String, String> settings) throws UsageException {
+    private static String marketAsset(Map<String, String> settings) {
         return settings.containsKey(MARKET_ASSET)
                 ? setting(settings, MARKET_ASSET, name -> new Asset(name, ClientId.AUTHORITY, 0, 1).name())
                 : Asset.FIRST;
     }
 
     /** Advice for a group whose market starts without a grant. */
-    static Optional<String> missingGrant(Map<String, String> initial, String added) throws UsageException {
+    static Optional<String> missingGrant(Map<String, String> initial, String added) {
         if (hasInitialGrant(initial)
                 || !Sets.union(chosen(initial), parse(added)).contains(Standard.MARKET)) {
             return Optional.empty();
         }
         String asset = marketAsset(initial);
+        JsonObject grant =
+                new JsonObject().with("serviceTag", MarketService.TAG).with("isGranted", true);
         return Optional.of("the market refuses orders until it has a grant. If it has none yet, "
                 + (asset.equals(Asset.FIRST)
-                        ? "vote for one: kingcobra govern propose mac.Grant '{\"serviceTag\":" + MarketService.TAG
-                                + ",\"isGranted\":true}'"
+                        ? "vote for one: kingcobra govern propose mac.Grant '" + JsonOutput.of(grant) + "'"
                         : "the issuer must run: kingcobra client --as ISSUER in " + asset + " grant "
                                 + MarketService.TAG));
     }
 
-    private static LedgerConfiguration ledgerConfiguration(Map<String, String> settings, ClientId authority)
-            throws UsageException {
+    private static LedgerConfiguration ledgerConfiguration(Map<String, String> settings, ClientId authority) {
         LedgerConfiguration capped =
                 setting(settings, SUPPLY_CAP, cap -> LedgerConfiguration.defaults(authority, Long.parseLong(cap)));
         return setting(
@@ -280,7 +275,7 @@ public final class StandardServices {
                         .orElseThrow(() -> new IllegalArgumentException("expected a duration such as 400d"))));
     }
 
-    private static CourtRules courtRules(Map<String, String> settings, ClientId authority) throws UsageException {
+    private static CourtRules courtRules(Map<String, String> settings, ClientId authority) {
         CourtRules defaults = setting(settings, ROLL, text -> CourtRules.defaults(authority, keys(text)));
         CourtRules bonded = setting(settings, BOND, text -> defaults.withBond(Long.parseLong(text)));
         CourtRules paid = setting(settings, FEE_PER_SEAT, text -> bonded.withFeePerSeat(Long.parseLong(text)));
@@ -289,7 +284,7 @@ public final class StandardServices {
     }
 
     /** All services of a stored group, if they are the standard ones or the ledger alone. */
-    public static Optional<List<Mount>> of(GroupRecord group) throws UsageException {
+    public static Optional<List<Mount>> of(GroupRecord group) {
         var recorded = group.services();
         if (recorded.size() == 1) {
             return ledgerOf(group).map(List::of);
@@ -300,7 +295,7 @@ public final class StandardServices {
                 : Optional.empty();
     }
 
-    private static boolean areStandard(Map<String, String> settings) throws UsageException {
+    private static boolean areStandard(Map<String, String> settings) {
         return ownNames(settings).equals(settingNames(chosen(settings)));
     }
 
@@ -315,7 +310,7 @@ public final class StandardServices {
     }
 
     /** The ledger of a stored group, if it has one. */
-    public static Optional<Mount> ledgerOf(GroupRecord group) throws UsageException {
+    public static Optional<Mount> ledgerOf(GroupRecord group) {
         try {
             for (var service : group.services()) {
                 if (service.getName().equals(Ledger.NAME)) {
@@ -330,14 +325,14 @@ public final class StandardServices {
     }
 
     /** Adds request ids to a lone {@code StateMachine}, if the settings name their retention. A gateway needs them. */
-    public static List<Mount> withRequestIds(List<Mount> own, Map<String, String> settings) throws UsageException {
+    public static List<Mount> withRequestIds(List<Mount> own, Map<String, String> settings) {
         boolean isStateMachine = own.size() == 1 && own.get(0).name().equals("state-machine");
         return isStateMachine && settings.containsKey(REQUEST_ID_SECONDS)
                 ? List.of(own.get(0), requestIds(settings))
                 : own;
     }
 
-    private static Mount requestIds(Map<String, String> settings) throws UsageException {
+    private static Mount requestIds(Map<String, String> settings) {
         Mount usual = setting(
                 settings, REQUEST_ID_SECONDS, seconds -> IdempotencyService.mount(Map.of(REQUEST_ID_SECONDS, seconds)));
         return settings.containsKey(IdempotencyService.BUDGET_SETTING)
@@ -345,8 +340,7 @@ public final class StandardServices {
                 : usual;
     }
 
-    private static <T> T setting(Map<String, String> settings, String name, Function<String, T> parser)
-            throws UsageException {
+    private static <T> T setting(Map<String, String> settings, String name, Function<String, T> parser) {
         return UsageException.checked(
                 "the service setting " + name + " is malformed: ",
                 () -> parser.apply(requireNonNull(settings.get(name))));

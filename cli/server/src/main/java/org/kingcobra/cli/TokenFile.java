@@ -21,7 +21,7 @@ public final class TokenFile {
     private TokenFile() {}
 
     /** Reads the token in the file. If the file is missing, it is created with a random token and the mode 0600. */
-    public static AccessToken readOrCreate(Path file) throws UsageException {
+    public static AccessToken readOrCreate(Path file) {
         try {
             if (Files.notExists(file)) {
                 create(file);

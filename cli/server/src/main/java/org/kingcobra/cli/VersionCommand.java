@@ -2,6 +2,7 @@ package org.kingcobra.cli;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.base.Joiner;
 import java.util.List;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -20,48 +21,29 @@ public final class VersionCommand extends Subcommand implements IVersionProvider
 
     @Override
     public Integer call() {
-        show(json ? JsonOutput.of(build()) : String.join("\n", getVersion()));
+        JsonObject build = JsonObject.document(SCHEMA, SCHEMA_VERSION).withAll(facts());
+        show(json ? JsonOutput.of(build) : String.join("\n", getVersion()));
         return ExitCode.OK;
     }
 
     @Override
     public String[] getVersion() {
-        Build build = build();
-        return new String[] {
-            "kingcobra " + build.kingcobra(),
-            "release " + build.release(),
-            "java " + build.java(),
-            "signatures " + build.signatures(),
-            "engines " + String.join(", ", build.engines())
-        };
+        return facts().entrySet().stream()
+                .map(fact -> fact.getKey() + " "
+                        + (fact.getValue() instanceof List<?> all
+                                ? Joiner.on(", ").join(all)
+                                : fact.getValue()))
+                .toArray(String[]::new);
     }
 
-    /**
-     * The version of this build, and its platform.
-     *
-     * @param kingcobra the version in the jar's manifest
-     * @param release the number for the group setting {@code release}
-     * @param signatures the provider of Ed25519 signatures
-     */
-    private record Build(
-            String schema,
-            int version,
-            String kingcobra,
-            int release,
-            String java,
-            String signatures,
-            List<String> engines) {}
-
-    private static Build build() {
+    /** The version in the jar's manifest, the number for the group setting {@code release}, and the platform. */
+    private static JsonObject facts() {
         String number = requireNonNullElse(VersionCommand.class.getPackage().getImplementationVersion(), "unpackaged");
-        String signatures = Ed25519.fastest().providerName();
-        return new Build(
-                SCHEMA,
-                SCHEMA_VERSION,
-                number,
-                Release.NUMBER,
-                Runtime.version().toString(),
-                signatures,
-                Replicas.engines());
+        return new JsonObject()
+                .with("kingcobra", number)
+                .with("release", Release.NUMBER)
+                .with("java", Runtime.version().toString())
+                .with("signatures", Ed25519.fastest().providerName())
+                .with("engines", Replicas.engines());
     }
 }

@@ -166,41 +166,25 @@ public record ConsoleSnapshot(
 
     /** Adds the replicas' own reports, from {@code Clients.status}. */
     public ConsoleSnapshot withStatus(GroupStatus reports, Optional<Digest> wanted) {
-        return new ConsoleSnapshot(
-                group,
-                readAt,
-                Optional.of(reports),
-                wanted,
-                replicas,
-                reported,
-                court,
-                health,
-                channels,
-                money,
-                parties,
-                shares);
+        return with(Optional.of(reports), wanted, reported, parties);
     }
 
     /** Adds the replicas that clients have reported. */
     public ConsoleSnapshot withReported(List<ReportedReplica> named) {
-        return new ConsoleSnapshot(
-                group, readAt, status, history, replicas, named, court, health, channels, money, parties, shares);
+        return with(status, history, named, parties);
     }
 
     /** Adds the parties. */
     public ConsoleSnapshot withParties(PartyState state) {
+        return with(status, history, reported, Optional.of(state));
+    }
+
+    private ConsoleSnapshot with(
+            Optional<GroupStatus> own,
+            Optional<Digest> wanted,
+            List<ReportedReplica> named,
+            Optional<PartyState> state) {
         return new ConsoleSnapshot(
-                group,
-                readAt,
-                status,
-                history,
-                replicas,
-                reported,
-                court,
-                health,
-                channels,
-                money,
-                Optional.of(state),
-                shares);
+                group, readAt, own, wanted, replicas, named, court, health, channels, money, state, shares);
     }
 }

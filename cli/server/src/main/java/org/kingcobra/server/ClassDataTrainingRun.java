@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.LogSetup;
-import org.kingcobra.cli.UsageException;
 
 /** Runs two throwaway replicas, a restart and the common short commands, so that {@code class-data.sh} learns which classes they load. */
 final class ClassDataTrainingRun {
@@ -24,7 +23,7 @@ final class ClassDataTrainingRun {
     private ClassDataTrainingRun() {}
 
     /** The only argument is a new folder for the group. */
-    public static void main(String[] arguments) throws IOException, InterruptedException, UsageException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         LogSetup.start("info");
         List<String> addresses;
         try (ServerSocket first = freePort();

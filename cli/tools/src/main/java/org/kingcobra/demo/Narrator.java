@@ -20,28 +20,12 @@ import org.kingcobra.court.client.CourtReader;
  * Narrates the case of the first member of each conduct. The population gives the offense, and the group's record gives
  * the consequences.
  */
-final class Narrator {
-    private final Population population;
-    private final ParticipantKeys participants;
-    private final MarketAct market;
-    private final List<Verdict> convictions;
-    private final List<Verdict> decisions;
-    private final CloudView view;
-
-    Narrator(
-            Population population,
-            ParticipantKeys participants,
-            MarketAct market,
-            List<Verdict> convictions,
-            CloudView view) {
-        this.population = population;
-        this.participants = participants;
-        this.market = market;
-        this.convictions = convictions;
-        this.decisions = market.decisions();
-        this.view = view;
-    }
-
+record Narrator(
+        Population population,
+        ParticipantKeys participants,
+        MarketAct market,
+        List<Verdict> convictions,
+        CloudView view) {
     /** @param fused the sensors' last round, as a sentence */
     List<Chapter> chapters(String fused) {
         return Stream.of(
@@ -77,7 +61,7 @@ final class Narrator {
         action.add(line(
                 "%s delivers wrong goods in %s of its trades, and contests each dispute.",
                 seller, population.isStory() ? "all" : population.rates().cheating() / 10 + " %"));
-        against(seller, decisions).limit(1).map(Verdict::explanation).forEach(action::add);
+        against(seller, market.decisions()).limit(1).map(Verdict::explanation).forEach(action::add);
         return convicted("A seller cheats", seller, action.toArray(String[]::new));
     }
 
@@ -140,7 +124,7 @@ final class Narrator {
 
     private Chapter rival(String rival) {
         String seller = population.victim(rival);
-        List<Verdict> own = decisions.stream()
+        List<Verdict> own = market.decisions().stream()
                 .filter(verdict -> verdict.victim().equals(Optional.of(participants.id(rival))))
                 .toList();
         long won = own.stream()
@@ -195,17 +179,17 @@ final class Narrator {
     CloudReport.Cases cases() {
         List<String> corrupt = population.with(MemberBehavior.FALSE_VOTER);
         return new CloudReport.Cases(
-                decisions.size(),
-                (int) decisions.stream()
+                market.decisions().size(),
+                (int) market.decisions().stream()
                         .filter(verdict -> panels(verdict).size() > 1)
                         .count(),
-                (int) decisions.stream().filter(MarketAct::isWrong).count(),
+                (int) market.decisions().stream().filter(MarketAct::isWrong).count(),
                 corrupt.size(),
                 votes(corrupt));
     }
 
     private int votes(List<String> arbiters) {
-        return (int) decisions.stream()
+        return (int) market.decisions().stream()
                 .flatMap(verdict -> panels(verdict).stream())
                 .flatMap(panel -> panel.ballots().stream())
                 .filter(ballot -> arbiters.contains(participants.name(ballot.arbiter())))

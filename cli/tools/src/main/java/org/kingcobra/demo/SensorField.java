@@ -1,7 +1,5 @@
 package org.kingcobra.demo;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,16 +42,6 @@ public record SensorField(
         sensors = List.copyOf(sensors);
         rounds = List.copyOf(rounds);
         truth = truth.stream().map(List::copyOf).toList();
-        checkArgument(sensors.size() >= SENSORS_MIN, "expected at least %s sensors, got %s", SENSORS_MIN, sensors);
-        checkArgument(truth.size() == sensors.size(), "expected readings of %s, got %s", sensors, truth.size());
-        checkArgument(rounds.size() == ROUNDS, "expected %s rounds, got %s", ROUNDS, rounds);
-        for (List<Optional<Interval>> one : truth) {
-            checkArgument(one.size() == ROUNDS, "expected an entry for each round, got %s", one);
-        }
-        checkArgument(
-                readings(truth).allMatch(reading -> reading.lo() >= -REACH_MAX && reading.hi() <= REACH_MAX),
-                "expected readings within %s of zero",
-                REACH_MAX);
     }
 
     /** Sensors in one room. */

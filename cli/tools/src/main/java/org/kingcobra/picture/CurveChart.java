@@ -1,16 +1,8 @@
 package org.kingcobra.picture;
 
-import static org.kingcobra.picture.Charts.BOTTOM;
-import static org.kingcobra.picture.Charts.HEIGHT;
-import static org.kingcobra.picture.Charts.LEFT;
-import static org.kingcobra.picture.Charts.TOP;
-
-import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 
 /**
  * Curves on two logarithmic axes, as an SVG document. All values must be positive.
@@ -27,6 +19,13 @@ public record CurveChart(
         List<Double> xTicks,
         String yCaption,
         boolean isTimeSeries) {
+    // The frame of every chart, in pixels.
+    static final int HEIGHT = 440;
+    static final double LEFT = 68;
+    static final double TOP = 84;
+    static final double BOTTOM = HEIGHT - 58;
+
+    private static final int DOTS_MAX = 40;
     private static final int LEGEND_WIDTH = 24;
     private static final int CHARACTER_WIDTH = 7;
 
@@ -45,87 +44,70 @@ public record CurveChart(
     /** A line through at least one point. Lines with the same color number have the same color. */
     public record Curve(String name, int color, boolean isDashed, List<Point> points) {}
 
-    /** Maps the values from low to high onto the pixels from start to end. An axis that begins at 0 is linear. */
-    private record Axis(double low, double high, double start, double end) {
-        static Axis spanning(
-                List<Curve> curves, ToDoubleFunction<Point> value, double start, double end, boolean isLinear) {
-            DoubleSummaryStatistics all = curves.stream()
-                    .flatMap(curve -> curve.points().stream())
-                    .mapToDouble(value)
-                    .summaryStatistics();
-            return isLinear
-                    ? new Axis(0, all.getMax() * 1.02, start, end)
-                    : new Axis(all.getMin() / 1.25, all.getMax() * 1.25, start, end);
-        }
-
-        double at(double value) {
-            double share = low == 0 ? value / high : StrictMath.log(value / low) / StrictMath.log(high / low);
-            return start + share * (end - start);
-        }
-
-        List<Double> ticks() {
-            if (low == 0) {
-                double power = StrictMath.pow(10, Math.floor(StrictMath.log10(high / 2)));
-                double step = high / power > 10 ? 2 * power : high / power > 5 ? power : power / 2;
-                return DoubleStream.iterate(0, tick -> tick <= high, tick -> tick + step)
-                        .boxed()
-                        .toList();
-            }
-            List<Integer> factors = high / low < 12 ? List.of(10, 15, 20, 30, 40, 50, 70) : List.of(10, 20, 50);
-            List<Double> ticks = new ArrayList<>();
-            for (int power = (int) Math.floor(StrictMath.log10(low)); StrictMath.pow(10, power) <= high; power++) {
-                for (int factor : factors) {
-                    ticks.add(factor * StrictMath.pow(10, power - 1));
-                }
-            }
-            return ticks.stream().filter(tick -> tick >= low && tick <= high).toList();
-        }
-    }
-
-    /** Draws at least one curve, each with its name at the right. */
+    /** Draws at least one curve. */
     public String draw(List<Curve> curves) {
-        Svg svg = new Svg(width, HEIGHT, title, subtitle);
+        List<Point> points =
+                curves.stream().flatMap(curve -> curve.points().stream()).toList();
+        DoubleSummaryStatistics xs = points.stream().mapToDouble(Point::x).summaryStatistics();
         int longest =
                 curves.stream().mapToInt(curve -> curve.name().length()).max().orElseThrow();
-        Axis x = Axis.spanning(
+        double left = yCaption.isEmpty() ? LEFT : LEFT + 20;
+        double right = width - LEGEND_WIDTH - 44 - CHARACTER_WIDTH * longest;
+        return draw(
                 curves,
-                Point::x,
-                yCaption.isEmpty() ? LEFT : LEFT + 20,
-                width - LEGEND_WIDTH - 44 - CHARACTER_WIDTH * longest,
-                isTimeSeries);
-        Axis y = Axis.spanning(curves, Point::y, BOTTOM, TOP, /* isLinear= */ false);
+                isTimeSeries
+                        ? new Axis(0, xs.getMax() * 1.02, Axis.step(xs.getMax()), left, right)
+                        : Axis.logarithmic(xs, left, right),
+                Axis.logarithmic(points.stream().mapToDouble(Point::y).summaryStatistics(), BOTTOM, TOP));
+    }
+
+    /** Draws on these axes instead. Each name stands at the right, near the height at which its curve ends. */
+    String draw(List<Curve> curves, Axis x, Axis y) {
+        Svg svg = frame(x, y, "");
+        double[] ends = curves.stream()
+                .mapToDouble(curve -> y.at(curve.points().getLast().y()))
+                .toArray();
+        double[] rows = Svg.spread(ends, 18, TOP, BOTTOM);
+        for (int i = 0; i < curves.size(); i++) {
+            drawCurve(svg, curves.get(i), x, y, rows[i] + 4);
+        }
+        return svg.end();
+    }
+
+    /** The titles, the grid and the captions. */
+    Svg frame(Axis x, Axis y, String unit) {
+        Svg svg = new Svg(width, HEIGHT, title, subtitle);
         for (double tick : y.ticks()) {
-            svg.add("<path class='grid' d='M%s,%sH%s'/>", x.start, y.at(tick), x.end);
-            svg.label(x.start - 10, y.at(tick) + 4, "end", "dim", Svg.compact(tick, 3));
+            svg.add("<path class='grid' d='M%s,%sH%s'/>", x.start(), y.at(tick), x.end());
+            svg.label(x.start() - 10, y.at(tick) + 4, "end", "dim", Svg.compact(tick, 6) + unit);
         }
         for (double tick : xTicks.isEmpty() ? x.ticks() : xTicks) {
             svg.add("<path class='grid' d='M%s,%sV%s'/>", x.at(tick), TOP, BOTTOM);
-            svg.label(x.at(tick), BOTTOM + 20, "middle", "dim", Svg.compact(tick, 3));
+            svg.label(x.at(tick), BOTTOM + 20, "middle", "dim", Svg.compact(tick, 6) + unit);
         }
-        svg.label((x.start + x.end) / 2, BOTTOM + 42, "middle", "dim", xCaption);
+        svg.label((x.start() + x.end()) / 2, BOTTOM + 42, "middle", "dim", xCaption);
         svg.add(
                 "<text transform='translate(33 %s) rotate(-90)' text-anchor='middle' class='dim'>%s</text>",
                 (TOP + BOTTOM) / 2, yCaption);
-        for (int i = 0; i < curves.size(); i++) {
-            drawCurve(svg, curves.get(i), x, y, TOP + 10 + 22 * i);
-        }
-        return svg.end();
+        return svg;
     }
 
     private void drawCurve(Svg svg, Curve curve, Axis x, Axis y, double legendRow) {
         String color = Svg.color(curve.color());
         String dashes = curve.isDashed() ? "6 4" : "none";
+        boolean hasDots = isTimeSeries || curve.points().size() <= DOTS_MAX;
         svg.add("<g class='item' fill='%s'>", color);
         svg.add(
-                "<polyline class='mark' points='%s' fill='none' stroke='%s' stroke-width='2.5' stroke-dasharray='%s'/>",
+                "<polyline class='mark' points='%s' fill='none' stroke='%s' stroke-width='%s' stroke-dasharray='%s' stroke-linejoin='round'/>",
                 curve.points().stream()
                         .filter(point -> !point.isHollow())
                         .map(point -> Svg.fill("%s,%s", x.at(point.x()), y.at(point.y())))
                         .collect(Collectors.joining(" ")),
                 color,
+                hasDots ? 2.5 : 1.3,
                 dashes);
         Point previous = curve.points().get(0);
-        for (Point point : curve.points()) {
+        for (Point point : hasDots ? curve.points() : List.<Point>of()) {
             if (point.isHollow()) {
                 svg.add(
                         "<path class='mark' d='M%s,%sL%s,%s' stroke='%s' stroke-width='1.5' stroke-dasharray='3 4'/>",
@@ -146,8 +128,8 @@ public record CurveChart(
         }
         svg.add(
                 "<path d='M%s,%sh%s' stroke='%s' stroke-width='3' stroke-dasharray='%s'/>",
-                x.end + 16, legendRow - 4, LEGEND_WIDTH, color, dashes);
-        svg.label(x.end + 24 + LEGEND_WIDTH, legendRow, "start", "", curve.name());
+                x.end() + 16, legendRow - 4, LEGEND_WIDTH, color, dashes);
+        svg.label(x.end() + 24 + LEGEND_WIDTH, legendRow, "start", "", curve.name());
         svg.add("</g>");
     }
 }

@@ -63,7 +63,7 @@ class PicturesTest {
         double[] values = new double[10_000];
         values[4_321] = 100;
         String svg = Charts.series("", "", List.of(PriceSeries.of("", values)));
-        assertTrue(svg.contains(" 220.1,84.0 ") && svg.length() < 15_000);
+        assertTrue(svg.contains(" 207.2,84.0 ") && svg.length() < 15_000);
     }
 
     @Test

@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -35,6 +37,7 @@ public final class JsonDecoder {
 
     private final ApiSchema schema;
     private final BiConsumer<DataType, ByteString> onMessage;
+    private BiFunction<DataType, String, Map<String, String>> further = (type, json) -> Map.of();
     private int depth;
 
     public JsonDecoder(ApiSchema schema) {
@@ -45,6 +48,12 @@ public final class JsonDecoder {
     public JsonDecoder(ApiSchema schema, BiConsumer<DataType, ByteString> onMessage) {
         this.schema = schema;
         this.onMessage = onMessage;
+    }
+
+    /** Ends each object with further fields of text, which follow from its type and its JSON. */
+    JsonDecoder adding(BiFunction<DataType, String, Map<String, String>> fields) {
+        further = fields;
+        return this;
     }
 
     /** Throws {@link IllegalArgumentException} if the bytes do not fit, as when they have a field of a later version. */
@@ -115,7 +124,10 @@ public final class JsonDecoder {
                 object.add(SafeText.json(member.name()) + ":" + value);
             }
         }
-        return object.toString();
+        String members = object.toString();
+        Map<String, String> added = further.apply(type, members);
+        added.forEach((name, text) -> object.add(SafeText.json(name) + ":" + SafeText.json(text)));
+        return added.isEmpty() ? members : object.toString();
     }
 
     private String single(Member member, ListMultimap<Integer, String> values)

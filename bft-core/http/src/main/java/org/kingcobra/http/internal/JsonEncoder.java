@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.common.base.Ascii;
 import com.google.common.base.Utf8;
 import com.google.common.collect.ImmutableMap;
@@ -47,9 +46,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 
 /** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/reference/client-commands.md describes the JSON. */
 public final class JsonEncoder {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
+    private static final JsonFactory JSON = new JsonFactory();
     private static final Pattern SHORT_DURATION = Pattern.compile("(-?\\d{1,19}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
     private static final Pattern WEEKS = Pattern.compile("(-?)P(\\d{1,18})W");
     private static final Duration WEEK = Duration.ofDays(7);
@@ -109,8 +106,11 @@ public final class JsonEncoder {
             checkArgument(parser.nextToken() == null, "expected one JSON value after %s", path);
             return message(schema.type(type), path, node);
         } catch (JsonProcessingException e) {
+            String advice = json.contains("\"")
+                    ? ""
+                    : ", with names in double quotes (a shell keeps them within single quotes)";
             throw new IllegalArgumentException(
-                    "expected JSON after " + path + ", in single quotes in a shell: " + e.getOriginalMessage(), e);
+                    "expected JSON after " + path + advice + ": " + e.getOriginalMessage(), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -129,7 +129,10 @@ public final class JsonEncoder {
             } else {
                 String name = parser.currentName();
                 parser.nextToken();
-                node.fields.put(name, parse(parser));
+                checkArgument(
+                        node.fields.put(name, parse(parser)) == null,
+                        "expected the field %s once in an object",
+                        SafeText.of(name));
             }
         }
         return node;
@@ -157,6 +160,10 @@ public final class JsonEncoder {
                 path,
                 node);
         acceptFormerNames(type, path, node);
+        // A caller may pass on a value as an answer had it.
+        node.fields
+                .keySet()
+                .removeIf(name -> !known.contains(name) && MoneyFields.of(type).contains(name));
         for (String name : node.fields.keySet()) {
             checkArgument(
                     known.contains(name),

@@ -411,6 +411,7 @@ public final class OpenApi {
                     1);
         }
         type.members().forEach(field -> properties.put(field.name(), schema(field, isRequested)));
+        moneyFields(MoneyFields.of(type)).forEach(properties::putIfAbsent);
         // A request may leave out a list or a later field. An answer always has them.
         return object(
                 properties,
@@ -418,6 +419,11 @@ public final class OpenApi {
                         .filter(field -> isRequested ? isRequired(type, field) : field.label() != Label.OPTIONAL)
                         .map(Member::name)
                         .toList());
+    }
+
+    private static Map<String, Object> moneyFields(List<String> names) {
+        return Maps.toMap(
+                names, _ -> describedText("The answer to a command names the money that it moves, as in 9.50 EUR."));
     }
 
     private static Map<String, Object> object(Map<String, Object> properties, List<String> required) {

@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.runtime.ForwardingClient;
 
 /** A client for one verb of the command line. It gathers a receipt for each call, and keeps that of the last one. */
 public final class ReceiptRecorder extends ForwardingClient {
-    private final boolean recordsQueries;
+    private boolean recordsQueries;
     private Optional<Receipt<ByteString>> receipt = Optional.empty();
     private String obstacle = "the command ended before the group was asked";
     private int queries;
@@ -42,6 +42,7 @@ public final class ReceiptRecorder extends ForwardingClient {
 
     @Override
     public Reply execute(int service, ByteString payload) {
+        recordsQueries = false; // Later ones only explain this command's answer.
         return record(() -> delegate.receipt(service, payload));
     }
 

@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Optional;
 import org.kingcobra.bench.hosts.RegisterCall;
 import org.kingcobra.bench.hosts.RegisterHistory;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
@@ -34,7 +33,7 @@ final class CheckCallsCommand extends Subcommand {
     private boolean plantsStaleRead;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         RegisterHistory history = new RegisterHistory(read());
         Verdict verdict = history.verdict();
         show(String.format(
@@ -56,13 +55,13 @@ final class CheckCallsCommand extends Subcommand {
         return planted.equals(Optional.of(Verdict.NOT_LINEARIZABLE));
     }
 
-    private List<RegisterCall> read() throws UsageException {
+    private List<RegisterCall> read() {
         List<RegisterCall> calls = new ArrayList<>();
         for (Path file : files) {
             try {
                 Files.readAllLines(file).forEach(line -> calls.add(RegisterCall.parse(line)));
             } catch (IOException | IllegalArgumentException e) {
-                throw new UsageException(SafeText.line("cannot read " + file + ": " + e));
+                throw new UsageException("cannot read " + file + ": " + e);
             }
         }
         if (calls.stream().allMatch(call -> call.found().isEmpty())) {

@@ -16,7 +16,6 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.text.DurationText;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ServiceOptions;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -143,7 +142,7 @@ final class LoadOptions {
         return !services.isEmpty();
     }
 
-    void check() throws UsageException {
+    void check() {
         expect(
                 !operation.isEmpty(),
                 "--operation CLASS, " + UserOperation.FORM

@@ -27,13 +27,11 @@ import org.kingcobra.bench.load.internal.RateSweep;
 import org.kingcobra.bench.load.internal.Tally;
 import org.kingcobra.bench.load.internal.Tally.Ending;
 import org.kingcobra.bench.report.Machine;
-import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.picture.HtmlReport;
 
 /**
@@ -63,7 +61,7 @@ final class LoadRun {
     }
 
     /** Measures, prints the report, and returns the exit status. */
-    int run(boolean json, @Nullable Path html) throws UsageException {
+    int run(boolean json, @Nullable Path html) {
         options.check();
         UserOperation operation = UserOperation.load(options.operation, options.services);
         Machine machine = Machine.here();
@@ -72,10 +70,8 @@ final class LoadRun {
         try (LoadTarget target = new LoadTarget(options, this::notice)) {
             notice(options.startsGroup() ? "starting a temporary group" : "connecting to the group");
             GroupConfig config = target.open();
-            List<Runnable> operations = new ArrayList<>();
-            for (Client client : target.clients()) {
-                operations.add(operation.prepare(client));
-            }
+            List<Runnable> operations =
+                    target.clients().stream().map(operation::prepare).toList();
             hasBegun = true;
             LoadGenerator generator = generator(operations);
             generator.warmUp(options.rates, new StepMonitor(null));

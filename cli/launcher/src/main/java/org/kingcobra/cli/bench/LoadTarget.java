@@ -46,7 +46,7 @@ final class LoadTarget implements AutoCloseable {
     }
 
     /** Connects the clients. Throws a {@code ClientException} if the group does not answer, or does not serve a key. */
-    GroupConfig open() throws UsageException {
+    GroupConfig open() {
         if (!options.startsGroup()) {
             GroupConfig config = options.group.load();
             connectClients(config);
@@ -68,7 +68,7 @@ final class LoadTarget implements AutoCloseable {
         return group.config();
     }
 
-    private void connectClients(GroupConfig config) throws UsageException {
+    private void connectClients(GroupConfig config) {
         List<String> names =
                 options.signers.isEmpty() ? config.partyKeyName().stream().toList() : options.signers;
         List<Identity> keys = GroupFileOptions.checked(

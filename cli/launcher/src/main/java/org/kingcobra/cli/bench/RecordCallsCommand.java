@@ -66,10 +66,8 @@ final class RecordCallsCommand extends Subcommand {
     private volatile boolean isEnding;
 
     @Override
-    public Integer call() throws UsageException, InterruptedException {
-        if (Ints.min(writers, readers, bytes, pauseMillis) < 0) {
-            throw new UsageException("invalid options: expected numbers of at least 0");
-        }
+    public Integer call() throws InterruptedException {
+        UsageException.expect(Ints.min(writers, readers, bytes, pauseMillis) >= 0, "numbers of at least 0");
         GroupConfig config = group.load();
         CompletionService<Object> threads = new ExecutorCompletionService<>(task -> new Thread(task).start());
         try (Client writing = Clients.connect(config, Identities.generate());

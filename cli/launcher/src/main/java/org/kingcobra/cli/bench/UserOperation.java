@@ -12,7 +12,6 @@ import org.kingcobra.bench.load.Failures;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
 
@@ -20,7 +19,7 @@ import org.kingcobra.cli.UsageException;
 record UserOperation(Constructor<?> constructor) {
     static final String FORM = "a public class that implements Consumer<Client> and calls the service";
 
-    static UserOperation load(String name, ServiceOptions classes) throws UsageException {
+    static UserOperation load(String name, ServiceOptions classes) {
         try {
             Class<?> type = classes.loadClass(name);
             boolean fits = Modifier.isPublic(type.getModifiers())
@@ -35,22 +34,22 @@ record UserOperation(Constructor<?> constructor) {
                                     || List.of(each.getParameterTypes()).equals(List.of(Client.class))))
                     .max(Comparator.comparingInt(Constructor::getParameterCount))
                     .map(UserOperation::new)
-                    .orElseThrow(() -> new UsageException(SafeText.line("invalid --operation " + name + ": expected "
-                            + FORM + ", with a public constructor that takes a Client or nothing")));
+                    .orElseThrow(() -> new UsageException("invalid --operation " + name + ": expected " + FORM
+                            + ", with a public constructor that takes a Client or nothing"));
         } catch (ClassNotFoundException | LinkageError e) {
             throw cannotLoad(name, e);
         }
     }
 
     private static UsageException cannotLoad(String name, Throwable thrown) {
-        return new UsageException(SafeText.line(
+        return new UsageException(
                 "cannot load " + name + ": check the name, and specify its jars or folders with --class-path ("
-                        + Throwables.getRootCause(thrown) + ")"));
+                        + Throwables.getRootCause(thrown) + ")");
     }
 
     /** Creates a client's instance and calls it once, so that a class that cannot work fails before the measurement. */
     @SuppressWarnings("unchecked") // load has checked the type
-    Runnable prepare(Client client) throws UsageException {
+    Runnable prepare(Client client) {
         String name = constructor.getName();
         Consumer<Client> instance;
         try {
@@ -59,8 +58,7 @@ record UserOperation(Constructor<?> constructor) {
                             ? constructor.newInstance()
                             : constructor.newInstance(client));
         } catch (ReflectiveOperationException e) {
-            throw new UsageException(
-                    SafeText.line("the constructor of " + name + " has failed: " + Throwables.getRootCause(e)));
+            throw new UsageException("the constructor of " + name + " has failed: " + Throwables.getRootCause(e));
         }
         Runnable call = () -> instance.accept(client);
         Throwable failure = Failures.of(call).orElse(null);
@@ -69,8 +67,8 @@ record UserOperation(Constructor<?> constructor) {
         } else if (failure instanceof RefusedException refusal
                 && Stream.of(CoreStatus.UNKNOWN_REQUEST, CoreStatus.UNKNOWN_SERVICE, CoreStatus.TYPES_DIFFER)
                         .anyMatch(refusal::is)) {
-            throw new UsageException(SafeText.line(name + " does not fit the group's services (" + refusal.getMessage()
-                    + "): check --config, --service and --class-path"));
+            throw new UsageException(name + " does not fit the group's services (" + refusal.getMessage()
+                    + "): check --config, --service and --class-path");
         }
         return call;
     }

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.bench;
 
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bench.ycsb.YcsbJvmMain.JRAFT;
 import static org.kingcobra.bench.ycsb.YcsbJvmMain.KINGCOBRA;
 import static org.kingcobra.cli.UsageException.expect;
@@ -35,7 +36,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.Subcommand;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -125,7 +125,7 @@ final class YcsbCommand extends Subcommand {
     private boolean json;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         checkOptions();
         ProgressPrinter progress = new ProgressPrinter(err());
         Machine machine = Machine.here(); // before our own load
@@ -175,7 +175,7 @@ final class YcsbCommand extends Subcommand {
         return workload == YcsbWorkload.A || workload == YcsbWorkload.C;
     }
 
-    private void checkOptions() throws UsageException {
+    private void checkOptions() {
         expect(Ints.min(threads, windows, windowMillis) >= 1, "--threads, --windows and --window-millis of at least 1");
         expect(records >= 2, "--records of at least 2");
         expect(!raft || config == null, "--raft without --config, because both groups must run on this machine");
@@ -186,14 +186,10 @@ final class YcsbCommand extends Subcommand {
                     !name.matches(UNSUPPORTED),
                     "no -p " + name + "; use an option of this command, or YCSB's own client");
         }
-        Path file = config;
-        if (file != null) {
-            GroupConfig loaded = GroupFileOptions.checked(() -> GroupConfig.load(file));
+        if (config != null) {
+            GroupConfig loaded = GroupFileOptions.checked(() -> GroupConfig.load(requireNonNull(config)));
             GroupConfig group = keys == null ? loaded : loaded.withKeyFolder(keys);
-            String name = identity;
-            if (name != null) {
-                var _ = GroupFileOptions.checked(() -> group.identity(name));
-            }
+            var _ = GroupFileOptions.checked(() -> Optional.ofNullable(identity).map(group::identity));
         }
     }
 

@@ -36,7 +36,7 @@ final class PatchedClasses extends ClassLoader {
     }
 
     /** The planted bug of this name. */
-    static PlantedBug bug(String name) throws UsageException {
+    static PlantedBug bug(String name) {
         return PlantedBugs.ALL.stream()
                 .filter(bug -> bug.name().equals(name))
                 .findFirst()
@@ -47,7 +47,7 @@ final class PatchedClasses extends ClassLoader {
     }
 
     /** The simulator with a bug in the product. */
-    static SimulatorBridge with(PlantedBug bug) throws UsageException {
+    static SimulatorBridge with(PlantedBug bug) {
         SortedMap<String, byte[]> patched = PatchedCompiler.compile(bug.patched(ShippedSources::of));
         ClassLoader loader = new PatchedClasses(PatchedClasses.class.getClassLoader(), patched);
         try {

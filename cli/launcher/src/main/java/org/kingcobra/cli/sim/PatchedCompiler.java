@@ -28,13 +28,13 @@ final class PatchedCompiler {
     private PatchedCompiler() {}
 
     /** The bytes of each class that the sources make, nested ones included, by binary name. */
-    static SortedMap<String, byte[]> compile(SortedMap<String, String> sources) throws UsageException {
+    static SortedMap<String, byte[]> compile(SortedMap<String, String> sources) {
         JavaCompiler compiler = Optional.ofNullable(ToolProvider.getSystemJavaCompiler())
                 .orElseThrow(() -> new UsageException(
                         "planting bugs needs the compiler of a JDK; set JAVA_HOME to one instead of the JRE "
                                 + System.getProperty("java.home")));
         List<JavaFileObject> units = new ArrayList<>();
-        sources.forEach((type, text) -> units.add(new Source(type, text)));
+        sources.forEach((type, text) -> units.add(SimpleJavaFileObject.forSource(uri(type, Kind.SOURCE), text)));
         StringWriter messages = new StringWriter();
         List<String> options = List.of("-proc:none", "-nowarn", "-Xlint:none");
         try (Memory classes = new Memory(compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8))) {
@@ -49,25 +49,15 @@ final class PatchedCompiler {
         }
     }
 
-    private static final class Source extends SimpleJavaFileObject {
-        private final String text;
-
-        Source(String type, String text) {
-            super(URI.create("memory:///" + type.replace('.', '/') + Kind.SOURCE.extension), Kind.SOURCE);
-            this.text = text;
-        }
-
-        @Override
-        public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-        }
+    private static URI uri(String type, Kind kind) {
+        return URI.create("memory:///" + type.replace('.', '/') + kind.extension);
     }
 
     private static final class Compiled extends SimpleJavaFileObject {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
         Compiled(String type) {
-            super(URI.create("memory:///" + type.replace('.', '/') + Kind.CLASS.extension), Kind.CLASS);
+            super(uri(type, Kind.CLASS), Kind.CLASS);
         }
 
         @Override

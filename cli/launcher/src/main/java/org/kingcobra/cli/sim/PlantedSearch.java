@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.SimulatorBridge;
 import org.kingcobra.sim.Simulation;
@@ -29,7 +28,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
     record Outcome(PlantedBug bug, long schedules, double seconds, Optional<Scenario> shownBy) {}
 
     /** Searches the schedules that {@code sim run} generates, which know nothing of the bug. */
-    Outcome find(PlantedBug bug) throws UsageException {
+    Outcome find(PlantedBug bug) {
         return search(bug, generated(bug, workload)::scenario);
     }
 
@@ -37,7 +36,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
      * Keeps a schedule that still shows the bug. Otherwise it takes turns between that schedule under other seeds,
      * and random schedules of its workload. A change of timing seldom spoils the faults that a bug needs.
      */
-    Outcome renew(PlantedBug bug, Scenario stored) throws UsageException {
+    Outcome renew(PlantedBug bug, Scenario stored) {
         Schedules generated = generated(bug, workload.or(() -> Optional.of(stored.workload())));
         return search(bug, number -> {
             if (number == 0) {
@@ -57,7 +56,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
                 : new Schedules(seed, ScenarioOption.DEFAULT_REPLICAS, needed.kinds(), onlyWorkload, 0, 0, "");
     }
 
-    private Outcome search(PlantedBug bug, LongFunction<Scenario> candidates) throws UsageException {
+    private Outcome search(PlantedBug bug, LongFunction<Scenario> candidates) {
         long start = System.nanoTime();
         SimulatorBridge world = PatchedClasses.with(bug);
         AtomicLong first = new AtomicLong(schedulesMax);

@@ -10,19 +10,17 @@ import org.kingcobra.sim.scenario.Scenario;
 final class ReplayString {
     private ReplayString() {}
 
-    static Scenario parse(String text) throws UsageException {
+    static Scenario parse(String text) {
         Scenario scenario =
                 UsageException.checked(SafeText.of(text) + " is not a replay string: ", () -> Scenario.parse(text));
         if (!Schedules.WORKLOADS.contains(scenario.workload())) {
             throw new UsageException(SafeText.of(text) + " belongs to a test, as its workload is none of "
                     + Schedules.WORKLOADS + ": replay it there, with @SimTest(replay = \"...\")");
         }
-        try {
+        return UsageException.checked("cannot replay " + SafeText.of(text) + ": ", () -> {
             StandaloneWorkload.checkSupports(scenario.workload(), ScenarioOption.setIn(scenario));
             StandaloneWorkload.named(scenario.workload()).ifPresent(own -> own.checkPlan(scenario));
             return scenario;
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("cannot replay " + SafeText.of(text) + ": " + e.getMessage());
-        }
+        });
     }
 }

@@ -34,8 +34,8 @@ final class RunStatistics {
     private final EnumMap<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
     private final Multiset<Behavior> behaviors = EnumMultiset.create(Behavior.class);
     private final Multiset<Mark> marks = EnumMultiset.create(Mark.class);
-    private final TreeMap<Long, Long> faultsBySchedule = new TreeMap<>();
-    private final TreeMap<Long, Long> timeoutsToEnd = new TreeMap<>();
+    private final Multiset<Long> faultsBySchedule = TreeMultiset.create();
+    private final Multiset<Long> timeoutsToEnd = TreeMultiset.create();
     private final TreeMap<Long, SimReport> violating = new TreeMap<>();
     private final Set<String> refusals = new TreeSet<>();
     private final Multiset<String> standaloneSchedules = TreeMultiset.create();
@@ -71,9 +71,9 @@ final class RunStatistics {
         Scenario scenario = report.scenario();
         long happened =
                 report.faults().values().stream().mapToLong(Long::longValue).sum();
-        faultsBySchedule.merge(happened, 1L, Math::addExact);
+        faultsBySchedule.add(happened);
         long healing = report.virtualMicros() - scenario.healAtMicros();
-        timeoutsToEnd.merge(healing / scenario.settings().leaderTimeoutMicros(), 1L, Math::addExact);
+        timeoutsToEnd.add(healing / scenario.settings().leaderTimeoutMicros());
         withByzantine += byzantine(scenario) >= scenario.firstSize().f() ? 1 : 0;
         pipelined += scenario.settings().window() > 1 ? 1 : 0;
     }
@@ -100,15 +100,9 @@ final class RunStatistics {
     }
 
     /** The value that this percentage of the schedules does not exceed. */
-    private long reachedBy(SortedMap<Long, Long> schedulesByValue, int percent) {
-        long seen = 0;
-        for (Map.Entry<Long, Long> next : schedulesByValue.entrySet()) {
-            seen += next.getValue();
-            if (100 * seen >= percent * schedules) {
-                return next.getKey();
-            }
-        }
-        return 0;
+    private static long reachedBy(Multiset<Long> ascending, int percent) {
+        long rank = ((long) ascending.size() * percent - 1) / 100;
+        return ascending.stream().skip(rank).findFirst().orElseThrow();
     }
 
     /** One line for each statistic. */

@@ -74,7 +74,7 @@ final class ScheduleOptions {
             description = "the number of parallel runs (default: one for each processor)")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    Schedules schedules() throws UsageException {
+    Schedules schedules() {
         int spareReplicas = reconfigures ? SPARE_REPLICAS : 0;
         if (standbys < 0 || standbys > STANDBYS_MAX || (standbys > 0 && reconfigures)) {
             throw new UsageException(
@@ -86,15 +86,13 @@ final class ScheduleOptions {
         Schedules schedules =
                 new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys, geography);
         var _ = UsageException.checked("invalid --geography: ", () -> Geography.of(geography, seed, replicas));
-        try {
+        return UsageException.checked("invalid options: ", () -> {
             schedules.workload().ifPresent(name -> StandaloneWorkload.checkSupports(name, schedules.options()));
             return schedules;
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("invalid options: " + e.getMessage());
-        }
+        });
     }
 
-    static Optional<String> workload(@Nullable String name) throws UsageException {
+    static Optional<String> workload(@Nullable String name) {
         if (name != null && !Schedules.WORKLOADS.contains(name)) {
             throw new UsageException(
                     "unknown --workload: expected one of " + Schedules.WORKLOADS + ", got '" + name + "'");
@@ -102,19 +100,12 @@ final class ScheduleOptions {
         return Optional.ofNullable(name);
     }
 
-    int threads() throws UsageException {
+    int threads() {
         return threads(threads);
     }
 
-    static int threads(int value) throws UsageException {
+    static int threads(int value) {
         UsageException.checkRange("--threads", value, 1, THREADS_MAX, "");
-        return value;
-    }
-
-    static int positive(String option, int value) throws UsageException {
-        if (value < 1) {
-            throw new UsageException("invalid number: expected " + option + " of at least 1, got " + value);
-        }
         return value;
     }
 }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.Subcommand;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.internal.timeline.HtmlTimeline;
 import org.kingcobra.sim.internal.timeline.ReportText;
@@ -28,7 +27,7 @@ final class SimExplainCommand extends Subcommand {
     private Path html;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         Scenario scenario = ReplayString.parse(replay);
         OutputFile.check(html);
         Timeline timeline = new Timeline(scenario.replicas());

@@ -73,13 +73,10 @@ final class SimPlantedCommand extends Subcommand {
     private boolean noShrink;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
+        UsageException.checkAtLeast("--schedules", schedules, 1);
         PlantedSearch search = new PlantedSearch(
-                seed,
-                ScheduleOptions.positive("--schedules", schedules),
-                ScheduleOptions.threads(threads),
-                ScheduleOptions.workload(workload),
-                !noShrink);
+                seed, schedules, ScheduleOptions.threads(threads), ScheduleOptions.workload(workload), !noShrink);
         List<PlantedBug> bugs = bugs();
         if (renewed != null) {
             OutputFile.check(renewed);
@@ -88,8 +85,7 @@ final class SimPlantedCommand extends Subcommand {
         for (PlantedBug bug : bugs) {
             Outcome outcome = renewed == null ? search.find(bug) : renew(search, bug, renewed);
             outcome.shownBy().ifPresent(found -> faults.add(faults(found)));
-            out().print(line(outcome) + "\n");
-            out().flush();
+            show(line(outcome));
         }
         Collections.sort(faults);
         out().print("found " + faults.size() + " of " + bugs.size()
@@ -99,7 +95,7 @@ final class SimPlantedCommand extends Subcommand {
     }
 
     /** The file is written after each bug, so an interrupted search keeps its results. */
-    private static Outcome renew(PlantedSearch search, PlantedBug bug, Path file) throws UsageException {
+    private static Outcome renew(PlantedSearch search, PlantedBug bug, Path file) {
         Optional<Scenario> old = StoredSchedules.in(file).of(bug);
         Outcome outcome = old.isPresent() ? search.renew(bug, old.get()) : search.find(bug);
         StoredSchedules stored = StoredSchedules.in(file);
@@ -112,10 +108,8 @@ final class SimPlantedCommand extends Subcommand {
         return scenario.plan().faults().size();
     }
 
-    private List<PlantedBug> bugs() throws UsageException {
-        for (String name : names) {
-            PatchedClasses.bug(name);
-        }
+    private List<PlantedBug> bugs() {
+        names.forEach(PatchedClasses::bug);
         return PlantedBugs.ALL.stream()
                 .filter(bug -> names.isEmpty() || names.contains(bug.name()))
                 .toList();

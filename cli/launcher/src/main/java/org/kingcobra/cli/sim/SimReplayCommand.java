@@ -1,6 +1,5 @@
 package org.kingcobra.cli.sim;
 
-import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.Subcommand;
@@ -40,9 +39,9 @@ final class SimReplayCommand extends Subcommand {
     private @Nullable String bug;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         if (bug != null) {
-            return onPatchedClasses(PatchedClasses.bug(bug), out());
+            return onPatchedClasses(PatchedClasses.bug(bug));
         }
         if (replay == null) {
             throw new UsageException("nothing to replay: give a replay string, or --bug NAME");
@@ -51,20 +50,18 @@ final class SimReplayCommand extends Subcommand {
         if (shrink && !report.isClean()) {
             report = Simulation.run(Simulation.shrink(report, SHRINKING_RUNS_MAX));
         }
-        ReportText.lines(report).forEach(line -> out().print(line + "\n"));
+        ReportText.lines(report).forEach(this::show);
         return report.isClean() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 
-    private Integer onPatchedClasses(PlantedBug planted, PrintWriter out) throws UsageException {
-        if (shrink) {
-            throw new UsageException("sim planted shrinks the schedules of planted bugs: remove --shrink");
-        }
+    private Integer onPatchedClasses(PlantedBug planted) {
+        UsageException.check(!shrink, "sim planted shrinks the schedules of planted bugs: remove --shrink");
         String schedule = (replay == null
                         ? StoredSchedules.shipped().of(planted).orElseThrow()
                         : ReplayString.parse(replay))
                 .toString();
         SimulatorBridge world = PatchedClasses.with(planted);
-        world.report(schedule).forEach(line -> out.print(line + "\n"));
+        world.report(schedule).forEach(this::show);
         return world.violations(schedule).isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 }

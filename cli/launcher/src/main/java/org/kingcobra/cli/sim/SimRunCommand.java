@@ -61,13 +61,14 @@ final class SimRunCommand extends Subcommand {
     private ScheduleOptions options;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         Schedules generated = options.schedules();
         int threads = options.threads();
         if (hashes && schedules == null) {
             throw new UsageException("--hashes needs a fixed number of schedules: add --schedules");
         }
-        long count = schedules == null ? Long.MAX_VALUE : ScheduleOptions.positive("--schedules", schedules);
+        long count = schedules == null ? Long.MAX_VALUE : schedules;
+        UsageException.checkAtLeast("--schedules", count, 1);
         if (index < 0 || (index > 0 && schedules == null)) {
             throw new UsageException("invalid --index: expected at least 0, together with --schedules");
         }
@@ -118,8 +119,9 @@ final class SimRunCommand extends Subcommand {
         }
     }
 
-    private long endNanos(long startNanos) throws UsageException {
-        int limit = seconds != null ? ScheduleOptions.positive("--seconds", seconds) : SECONDS_DEFAULT;
+    private long endNanos(long startNanos) {
+        int limit = seconds != null ? seconds : SECONDS_DEFAULT;
+        UsageException.checkAtLeast("--seconds", limit, 1);
         boolean unlimited = seconds == null && schedules != null;
         return unlimited ? startNanos + Long.MAX_VALUE : startNanos + TimeUnit.SECONDS.toNanos(limit);
     }

@@ -23,19 +23,18 @@ import org.kingcobra.sim.scenario.Scenario;
 final class StoredSchedules {
     private final SortedMap<String, Scenario> byBug = new TreeMap<>();
 
-    private StoredSchedules(String text) throws UsageException {
+    private StoredSchedules(String text) {
         for (String line : text.lines().filter(line -> !line.isBlank()).toList()) {
             List<String> words = Splitter.on(' ').splitToList(line);
-            if (words.size() != 2) {
-                throw new UsageException("invalid line of schedules: expected a bug's name and a replay string, got "
-                        + SafeText.of(line));
-            }
+            UsageException.check(
+                    words.size() == 2,
+                    "invalid line of schedules: expected a bug's name and a replay string, got " + SafeText.of(line));
             byBug.put(words.get(0), ReplayString.parse(words.get(1)));
         }
     }
 
     /** The schedules in this module's jar. */
-    static StoredSchedules shipped() throws UsageException {
+    static StoredSchedules shipped() {
         try {
             return new StoredSchedules(
                     Resources.toString(Resources.getResource(PlantedBug.class, "/planted/schedules.txt"), UTF_8));
@@ -45,7 +44,7 @@ final class StoredSchedules {
     }
 
     /** The schedules in a file; none if it does not exist yet. */
-    static StoredSchedules in(Path file) throws UsageException {
+    static StoredSchedules in(Path file) {
         try {
             return new StoredSchedules(Files.exists(file) ? Files.readString(file) : "");
         } catch (IOException e) {

@@ -60,18 +60,16 @@ public final class ArbiterCommand extends Subcommand {
     private List<String> classPath = new ArrayList<>();
 
     @Override
-    public Integer call() throws UsageException, IOException {
+    public Integer call() throws IOException {
         if (connection.signer == null) {
             throw new UsageException("the arbiter has no key: add --as NAME, such as --as arbiter-1");
         }
-        if (judgeTimeoutSeconds < 1) {
-            throw new UsageException("invalid --judge-timeout: expected at least 1 second, got " + judgeTimeoutSeconds);
-        }
+        UsageException.checkAtLeast("--judge-timeout", judgeTimeoutSeconds, 1);
         return run(Splitter.on(',').splitToList(connection.signer));
     }
 
     /** Starts the first arbiter, and keeps its connection open around the others. */
-    private int run(List<String> signers) throws UsageException, IOException {
+    private int run(List<String> signers) throws IOException {
         if (signers.isEmpty()) {
             return untilInterrupted();
         }
@@ -95,13 +93,13 @@ public final class ArbiterCommand extends Subcommand {
     }
 
     /** An arbiter judges one matter at a time, so a program that hangs delays its votes in all other cases. */
-    private Judge judge() throws UsageException {
+    private Judge judge() {
         if (ExternalProgram.exists(judgeName)) {
             return new ProgramJudge(new ExternalProgram(List.of(judgeName), Duration.ofSeconds(judgeTimeoutSeconds)));
         } else if (new File(judgeName).isFile()) {
-            throw new UsageException(SafeText.line("the judge " + judgeName
+            throw new UsageException("the judge " + judgeName
                     + " cannot be run: make it executable with chmod +x, and specify its path, such"
-                    + " as ./judge.sh"));
+                    + " as ./judge.sh");
         }
         try {
             return Class.forName(judgeName, true, ServiceOptions.loader(classPath))
@@ -109,10 +107,10 @@ public final class ArbiterCommand extends Subcommand {
                     .getConstructor()
                     .newInstance();
         } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
-            throw new UsageException(SafeText.line(
+            throw new UsageException(
                     "cannot load the --judge: expected an executable file such as ./judge.sh, or a public "
                             + "class on --class-path that implements Judge, with a public constructor ("
-                            + Throwables.getRootCause(e) + ")"));
+                            + Throwables.getRootCause(e) + ")");
         }
     }
 

@@ -41,7 +41,7 @@ import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerCommands.Transfer;
-import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
@@ -187,13 +187,8 @@ final class CallText {
             typed(MintAmount.class)
                     .flatMap(mint -> minted(amount(mint.amount(), mint.assetName()), mint.receiver()))
                     .ifPresent(lines::add);
-            if (typed(Money.Pay.class).isPresent()
-                    || typed(LedgerQueries.PaymentOf.class).isPresent()) {
-                RecordCodec.of(Payment.class)
-                        .tryDecode(reply.result())
-                        .map(this::paid)
-                        .ifPresent(lines::add);
-            }
+            answerTo(Money.Pay.class, Payment.class).map(this::paid).ifPresent(lines::add);
+            answerTo(PaymentOf.class, Payment.class).map(this::paid).ifPresent(lines::add);
             typed(Recall.class)
                     .ifPresent(recall -> lines.add(
                             "The answer is the sender's own earlier command, and says nothing about its outcome."));
@@ -203,21 +198,14 @@ final class CallText {
                         .forEach(spend -> lines.add(
                                 "Coin " + spend.coin().serial() + " went to " + names.name(spend.receiver()) + "."));
             });
-            typed(TrailOf.class)
-                    .flatMap(query -> RecordCodec.of(Trail.class).tryDecode(reply.result()))
-                    .map(this::trail)
-                    .ifPresent(lines::addAll);
-            typed(Redeem.class)
-                    .flatMap(redeem -> RecordCodec.of(Redeemed.class).tryDecode(reply.result()))
+            answerTo(TrailOf.class, Trail.class).map(this::trail).ifPresent(lines::addAll);
+            answerTo(Redeem.class, Redeemed.class)
                     .map(outcome -> outcome instanceof Redeemed.DoubleSpent spent
                             ? doubleSpend(spent.evidence())
                             : paid(((Redeemed.Paid) outcome).payment()))
                     .ifPresent(lines::add);
             typed(ShowReading.class).map(show -> equivocation(show.told())).ifPresent(lines::add);
-            typed(LookUpVerdict.class)
-                    .flatMap(query -> RecordCodec.of(Verdict.class).tryDecode(reply.result()))
-                    .map(this::verdict)
-                    .ifPresent(lines::add);
+            answerTo(LookUpVerdict.class, Verdict.class).map(this::verdict).ifPresent(lines::add);
         }
         return lines;
     }
@@ -244,6 +232,10 @@ final class CallText {
 
     private <T> Optional<T> typed(Class<T> type) {
         return named.flatMap(_ -> NamedRequest.decode(request.payload(), type));
+    }
+
+    private <T> Optional<T> answerTo(Class<?> requested, Class<T> type) {
+        return typed(requested).flatMap(_ -> RecordCodec.of(type).tryDecode(reply.result()));
     }
 
     private String paid(Payment payment) {

@@ -123,7 +123,7 @@ public final class ClientCommand extends Subcommand {
     private List<String> words = List.of();
 
     @Override
-    public Integer call() throws UsageException, IOException {
+    public Integer call() throws IOException {
         if (input != null) {
             words = Stream.concat(words.stream(), Stream.of(textOf(input))).toList();
         }
@@ -176,7 +176,7 @@ public final class ClientCommand extends Subcommand {
         });
     }
 
-    private void refuseUnless(boolean isUsed, String user, String... options) throws UsageException {
+    private void refuseUnless(boolean isUsed, String user, String... options) {
         for (String option : options) {
             if (!isUsed && spec().commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new UsageException(option + " needs " + user + ", got " + SafeText.of(words.get(0)));
@@ -184,7 +184,7 @@ public final class ClientCommand extends Subcommand {
         }
     }
 
-    private static String textOf(Path file) throws UsageException {
+    private static String textOf(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             ByteString text = ByteString.copyFrom(in.readNBytes(INPUT_BYTES_MAX + 1));
             if (text.size() > INPUT_BYTES_MAX || !text.isValidUtf8()) {
@@ -192,18 +192,17 @@ public final class ClientCommand extends Subcommand {
             }
             return text.toStringUtf8().replaceFirst("\\r?\\n\\z", "");
         } catch (IOException e) {
-            throw new UsageException(
-                    "cannot read --input (" + SafeText.line(e.toString()) + "): specify a readable file");
+            throw new UsageException("cannot read --input (" + e + "): specify a readable file");
         }
     }
 
     /** Runs a command that is not a {@link Verb}, and reports its wrong arguments and its refusal as for a verb. */
-    private int connected(ConnectionOptions.Work work) throws UsageException, IOException {
+    private int connected(ConnectionOptions.Work work) throws IOException {
         return connection.connected(Set.of(), client -> {
             try {
                 return work.run(client);
             } catch (IllegalArgumentException e) {
-                throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+                throw new UsageException(String.valueOf(e.getMessage()));
             } catch (Interpreter.RefusedException e) {
                 return print(Verb.DESCRIBE, new TextReply(TextReply.Kind.REFUSED, String.valueOf(e.getMessage())));
             }
@@ -211,25 +210,24 @@ public final class ClientCommand extends Subcommand {
     }
 
     /** The answer is printed first, because it is valid even if its receipt cannot be saved. */
-    private int printAndSave(Verb verb, TextClient.Recorded recorded, Path file) throws UsageException {
+    private int printAndSave(Verb verb, TextClient.Recorded recorded, Path file) {
         int status = print(verb, recorded.reply());
         Optional<Receipt<ByteString>> gathered = recorded.receipts().last();
         String obstacle = recorded.receipts().obstacle();
         if (gathered.isPresent()) {
             try {
                 OutputFile.write(file, gathered.get().file().toByteArray());
-                err().println("kingcobra: wrote the receipt of batch "
-                        + gathered.get().sequence() + " to " + file);
+                warn("wrote the receipt of batch " + gathered.get().sequence() + " to " + file);
                 return status;
             } catch (UsageException e) {
                 obstacle = String.valueOf(e.getMessage());
             }
         }
-        err().println("kingcobra: no receipt was saved: " + SafeText.line(obstacle));
+        warn("no receipt was saved: " + obstacle);
         return status == ExitCode.OK ? ExitCode.GROUP_FAILED : status;
     }
 
-    private int renew(Client client) throws UsageException {
+    private int renew(Client client) {
         try {
             checkArgument(
                     words.size() == 3 && !Files.exists(Path.of(words.get(2))),
@@ -258,7 +256,7 @@ public final class ClientCommand extends Subcommand {
         return ExitCode.OK;
     }
 
-    private int awaitOrSell(TextClient client) throws UsageException {
+    private int awaitOrSell(TextClient client) {
         List<String> arguments = words.subList(1, words.size());
         if (words.get(0).equals("sell")) {
             return sell(client.client(), arguments);
@@ -313,7 +311,7 @@ public final class ClientCommand extends Subcommand {
     }
 
     /** Detects usage errors before the connection is made. */
-    private TextCommand checked(List<String> given) throws UsageException {
+    private TextCommand checked(List<String> given) {
         TextCommand command = UsageException.checked("", () -> TextCommand.of(given));
         Verb verb = command.verb();
         boolean isOwnBalance = command.arguments().isEmpty() && (verb == Verb.BALANCE || verb == Verb.BALANCES);
@@ -323,7 +321,7 @@ public final class ClientCommand extends Subcommand {
         return command;
     }
 
-    private int print(Verb verb, TextReply reply) throws UsageException {
+    private int print(Verb verb, TextReply reply) {
         return switch (reply.kind()) {
             case OK -> {
                 reply.text().lines().forEach(row -> out().print(row + "\n"));
@@ -356,7 +354,7 @@ public final class ClientCommand extends Subcommand {
     }
 
     /** Prints a public key, and perhaps its consent to a party. For a new name, it writes a key file first. */
-    private int key() throws UsageException, IOException {
+    private int key() throws IOException {
         if (words.size() < 2 || words.size() > 3 || !AddressBook.isName(words.get(1))) {
             throw new UsageException(
                     "wrong arguments: expected key NAME [PARTY], with a name of at most 63 letters, digits and hyphens");
@@ -382,24 +380,19 @@ public final class ClientCommand extends Subcommand {
             if (!key.equals(named)) {
                 config.keys().saveName(name, key);
             }
-            out().print(key.toHex()
-                    + statement
-                            .map(digest -> ":"
-                                    + HexFormat.of()
-                                            .formatHex(identity.sign(digest).toByteArray()))
-                            .orElse("")
-                    + (isRecoverable ? GovernCommand.RECOVERABLE : "")
-                    + "\n");
+            String consent = statement
+                    .map(identity::sign)
+                    .map(signature -> ":" + HexFormat.of().formatHex(signature.toByteArray()))
+                    .orElse("");
+            show(key.toHex() + consent + (isRecoverable ? GovernCommand.RECOVERABLE : ""));
         }
         return ExitCode.OK;
     }
 
-    private Digest consentTo(String party, GroupConfig config) throws UsageException {
+    private Digest consentTo(String party, GroupConfig config) {
         Collection<String> parties = config.chain().newest().parties().values();
         Collection<String> choices = parties.isEmpty() ? List.of(GroupConfig.AUTHORITY) : parties;
-        if (!choices.contains(party)) {
-            throw new UsageException("unknown party: expected one of " + choices);
-        }
+        UsageException.check(choices.contains(party), "unknown party: expected one of " + choices);
         return PermitClient.statement(
                 config.genesis().groupId(),
                 parties.isEmpty() ? "" : party,

@@ -57,15 +57,15 @@ final class ConnectionOptions {
 
     /** Work that needs a connection; returns an exit status. */
     interface Work {
-        int run(TextClient client) throws UsageException, IOException;
+        int run(TextClient client) throws IOException;
     }
 
-    GroupConfig config() throws UsageException {
+    GroupConfig config() {
         return group.load();
     }
 
     /** Each key has its own token, so the callers of one gateway cannot use the key of another. */
-    Path tokenFile() throws UsageException {
+    Path tokenFile() {
         GroupConfig config = config();
         String name = signer;
         if (name != null && !GroupFileOptions.checked(() -> config.keys().has(name))) {
@@ -75,7 +75,7 @@ final class ConnectionOptions {
     }
 
     /** Does the work, or throws {@link NotSentException} if the group does not answer within the timeout. */
-    int connected(Set<Verb> allowed, Work work) throws UsageException, IOException {
+    int connected(Set<Verb> allowed, Work work) throws IOException {
         return connected(
                 allowed,
                 absent -> {
@@ -88,7 +88,7 @@ final class ConnectionOptions {
      * Without {@code --as}, a party signs with its own key, and a single owner reads with its own. A gateway must not
      * call this, because it signs for other people.
      */
-    void preferOwnKey(boolean onlyReads) throws UsageException {
+    void preferOwnKey(boolean onlyReads) {
         if (signer == null && Files.exists(group.file())) {
             signer = onlyReads && config().keys().has(GroupConfig.AUTHORITY)
                     ? GroupConfig.AUTHORITY
@@ -97,8 +97,7 @@ final class ConnectionOptions {
     }
 
     /** Waits for the group. The listener is called after each timeout, and ends the wait by throwing. */
-    int connected(Set<Verb> allowed, Consumer<NotSentException> onTimeout, Work work)
-            throws UsageException, IOException {
+    int connected(Set<Verb> allowed, Consumer<NotSentException> onTimeout, Work work) throws IOException {
         UsageException.checkRange("--timeout", timeoutSeconds, 1, 86_400, " seconds");
         GroupConfig config = config();
         Identity identity = signer == null ? Identities.generate() : identity(config, signer);
@@ -131,12 +130,12 @@ final class ConnectionOptions {
         }
     }
 
-    static Identity identity(GroupConfig config, String name) throws UsageException {
+    static Identity identity(GroupConfig config, String name) {
         return GroupFileOptions.checked(() -> config.identity(name));
     }
 
     /** Lets processes take turns at a file. A read-only folder has no locks. */
-    Closeable lock(Path folder, String name) throws UsageException, IOException {
+    Closeable lock(Path folder, String name) throws IOException {
         if (!Files.isWritable(folder)) {
             return () -> {};
         }

@@ -28,7 +28,6 @@ record ExternalProgram(List<String> command, Duration timeout) {
 
     /** The program gave no usable answer. Our stack trace says nothing about that, so this has none. */
     static final class ProgramFailedException extends RuntimeException {
-        private static final long serialVersionUID = 1;
 
         ProgramFailedException(String message) {
             super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);

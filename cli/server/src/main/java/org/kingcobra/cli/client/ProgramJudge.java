@@ -2,13 +2,12 @@ package org.kingcobra.cli.client;
 
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.court.Matter;
-import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.client.Judge;
 
@@ -28,33 +27,21 @@ record ProgramJudge(ExternalProgram program) implements Judge {
                         + program.command().get(0) + ", got " + SafeText.of(answer)));
     }
 
-    private record Json(
-            String offense,
-            ClientId claimant,
-            ClientId accused,
-            String subject,
-            @Nullable Integer type,
-            @Nullable String request,
-            ByteString requestBase64,
-            @Nullable String reply,
-            @Nullable ByteString replyBase64,
-            @Nullable MoneyTrail money) {}
-
     private static String json(Matter matter) {
-        return JsonOutput.of(new Json(
-                matter.offense(),
-                matter.claimant(),
-                matter.accused(),
-                matter.subject(),
-                matter.type().map(type -> type.number()).orElse(null),
-                text(matter.request()),
-                matter.request(),
-                matter.reply().map(ProgramJudge::text).orElse(null),
-                matter.reply().orElse(null),
-                matter.money().orElse(null)));
+        return JsonOutput.of(new JsonObject()
+                .with("offense", matter.offense())
+                .with("claimant", matter.claimant())
+                .with("accused", matter.accused())
+                .with("subject", matter.subject())
+                .withPresent("type", matter.type().map(type -> type.number()))
+                .withPresent("request", text(matter.request()))
+                .with("requestBase64", matter.request())
+                .withPresent("reply", matter.reply().flatMap(ProgramJudge::text))
+                .withPresent("replyBase64", matter.reply())
+                .withPresent("money", matter.money()));
     }
 
-    private static @Nullable String text(ByteString bytes) {
-        return bytes.isValidUtf8() ? bytes.toStringUtf8() : null;
+    private static Optional<String> text(ByteString bytes) {
+        return Optional.of(bytes).filter(ByteString::isValidUtf8).map(ByteString::toStringUtf8);
     }
 }

@@ -26,8 +26,7 @@ final class TokenOptions {
     }
 
     /** The listener learns where the token is, and never the token. */
-    AccessToken read(Map<String, String> environment, ConnectionOptions connection, Consumer<String> log)
-            throws UsageException {
+    AccessToken read(Map<String, String> environment, ConnectionOptions connection, Consumer<String> log) {
         String secret = environment.get(VARIABLE);
         if (file == null && secret != null) {
             return UsageException.checked("invalid " + VARIABLE + ": ", () -> new AccessToken(secret));

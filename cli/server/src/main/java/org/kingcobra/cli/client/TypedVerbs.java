@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.internal.execution.typed.Explain;
@@ -30,16 +32,19 @@ import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.ProtoFile;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.http.internal.JsonEncoder;
+import org.kingcobra.http.internal.MoneyFields;
 
 /** The verbs that reach typed services. They need no class of a service, because the group describes itself. */
 final class TypedVerbs {
     private final Client client;
     private final AddressBook names;
+    private final MoneyFields money;
     private volatile @Nullable ApiSchema known;
 
     TypedVerbs(Client client, AddressBook names) {
         this.client = client;
         this.names = names;
+        this.money = new MoneyFields(client);
     }
 
     /** Answers a query. The plan of a command has the command's name as its text. */
@@ -54,23 +59,17 @@ final class TypedVerbs {
         ByteString body = new JsonEncoder(schema, names.keys())
                 .encode(entry.type(), name, words.size() > 1 ? words.get(1) : "{}");
         ByteString payload = NamedRequest.payloadFor(entry, body);
-        return entry.kind() == Kind.QUERY
-                ? Interpreter.Plan.answered(answer(
-                        name,
-                        Interpreter.done(Explain.withReason(
-                                        client,
-                                        NamedRequest.TAG,
-                                        payload,
-                                        untyped(client).read(NamedRequest.TAG, payload)))
-                                .result()))
-                : new Interpreter.Plan(NamedRequest.TAG, payload, name);
+        if (entry.kind() != Kind.QUERY) {
+            return new Interpreter.Plan(NamedRequest.TAG, payload, name);
+        }
+        Reply reply = Explain.withReason(
+                client, NamedRequest.TAG, payload, untyped(client).read(NamedRequest.TAG, payload));
+        return Interpreter.Plan.answered(answer(payload, Interpreter.done(reply).result()));
     }
 
     /** The answer to a request as JSON. The request has taken effect, so this prints bytes rather than fail. */
-    String answer(String name, ByteString result) {
-        return json(
-                result,
-                schema -> find(schema, name, /* isEvent= */ false).answer().orElseThrow());
+    String answer(ByteString payload, ByteString result) {
+        return json(result, schema -> money.answer(schema, payload, result));
     }
 
     /** A follower of the events of a name, about a subject or, if that is empty, about none. */
@@ -81,13 +80,18 @@ final class TypedVerbs {
 
     /** An event as JSON. */
     String event(String name, ByteString payload) {
-        return json(payload, schema -> find(schema, name, /* isEvent= */ true).type());
+        return json(
+                payload,
+                schema -> JsonDecoder.decoded(
+                        schema,
+                        payload,
+                        _ -> find(schema, name, /* isEvent= */ true).type()));
     }
 
-    private String json(ByteString bytes, Function<ApiSchema, Integer> type) {
+    private String json(ByteString bytes, Function<ApiSchema, Optional<String>> decoder) {
         ApiSchema last = known;
-        return JsonDecoder.decoded(last == null ? ask() : last, bytes, type)
-                .or(() -> JsonDecoder.decoded(ask(), bytes, type)) // The group may have switched to a later version.
+        return decoder.apply(last == null ? ask() : last)
+                .or(() -> decoder.apply(ask())) // The group may have switched to a later version.
                 .orElseGet(() -> JsonDecoder.undecoded(bytes));
     }
 
@@ -129,12 +133,12 @@ final class TypedVerbs {
         DataType type = schema.type(index);
         Stream<Member> members = type.members().stream();
         return switch (type.form()) {
-            case ENUM -> members.map(constant -> "\"" + constant.name() + "\"").collect(Collectors.joining(" | "));
+            case ENUM -> members.map(constant -> SafeText.json(constant.name())).collect(Collectors.joining(" | "));
             case UNION ->
-                members.map(each -> "{\"" + each.name() + "\": " + nameOf(schema, each.type()) + "}")
+                members.map(each -> "{" + SafeText.json(each.name()) + ": " + nameOf(schema, each.type()) + "}")
                         .collect(Collectors.joining(" | "));
             case RECORD, GENERATED ->
-                members.map(field -> "\"" + field.name() + "\": " + nameOf(schema, field))
+                members.map(field -> SafeText.json(field.name()) + ": " + nameOf(schema, field))
                         .collect(Collectors.joining(", ", "{", "}"));
             case BOX ->
                 type.members().get(0).label() == Label.ONE

@@ -49,7 +49,7 @@ public final class VerifyCommand extends Subcommand {
     private ServiceOptions services;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         GroupConfig config = GroupFileOptions.checked(() -> GroupConfig.load(configFile));
         if (file.toString().endsWith(".yaml")) {
             return checkSuccessor(config);
@@ -78,10 +78,9 @@ public final class VerifyCommand extends Subcommand {
                         });
     }
 
-    private int checkSuccessor(GroupConfig trusted) throws UsageException {
-        if (json || !Files.isReadable(file)) {
-            throw new UsageException("expected a readable group.yaml, which is checked without --json");
-        }
+    private int checkSuccessor(GroupConfig trusted) {
+        UsageException.check(
+                !json && Files.isReadable(file), "expected a readable group.yaml, which is checked without --json");
         Optional<String> reason;
         try {
             GroupConfig next = GroupConfig.load(file);
@@ -105,7 +104,7 @@ public final class VerifyCommand extends Subcommand {
     }
 
     /** Reads a receipt or a proof, and one byte more than the largest has. A pipe reports no size. */
-    public static ByteString read(Path file) throws UsageException {
+    public static ByteString read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return ByteString.readFrom(ByteStreams.limit(in, ProofFile.BYTES_MAX + 1L));
         } catch (IOException e) {
@@ -113,7 +112,7 @@ public final class VerifyCommand extends Subcommand {
         }
     }
 
-    private Decoded<Proven> check(GroupConfig config) throws UsageException {
+    private Decoded<Proven> check(GroupConfig config) {
         if (file.toFile().length() > ProofFile.BYTES_MAX) {
             return Decoded.invalid("it has more than " + ProofFile.BYTES_MAX + " bytes, which no receipt or proof has");
         }

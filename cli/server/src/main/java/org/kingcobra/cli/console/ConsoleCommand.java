@@ -1,10 +1,11 @@
 package org.kingcobra.cli.console;
 
-import com.google.protobuf.ByteString;
+import com.google.common.collect.Lists;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,14 +13,14 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.TokenFile;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
+import org.kingcobra.cli.group.ReaderOptions;
+import org.kingcobra.http.internal.JsonEncoder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,12 +43,8 @@ public final class ConsoleCommand extends Subcommand {
             description = "the port on 127.0.0.1; 0 picks a free one (default: 8035)")
     private int port = 8_035;
 
-    @Option(
-            names = "--as",
-            paramLabel = "NAME",
-            description = "authenticate with the key file NAME.p12, which decides whose accounts and cases are"
-                    + " shown (default: authority, if that key is in the key folder)")
-    private Optional<String> reader = Optional.empty();
+    @Mixin
+    private ReaderOptions reader;
 
     @Option(
             names = "--seeds",
@@ -72,18 +69,16 @@ public final class ConsoleCommand extends Subcommand {
 
     /** Serves until the process ends, or the thread is interrupted. The group need not run yet. */
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         UsageException.checkRange("--port", port, 0, PORT_MAX, "");
         UsageException.checkRange("--timeout", timeoutSeconds, 1, TIMEOUT_SECONDS_MAX, " seconds");
         GroupConfig config = group.load();
         Set<ClientId> seedKeys = seedKeys(config);
         ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));
-        Optional<String> name =
-                reader.or(() -> Optional.of(GroupConfig.AUTHORITY).filter(config.keys()::has));
-        Identity identity =
-                GroupFileOptions.checked(() -> name.map(config::identity).orElseGet(Identities::generate));
-        ConsoleLogin login = new ConsoleLogin(TokenFile.readOrCreate(
-                tokenFile.orElse(config.keyFolder().resolve(name.orElse("anonymous") + ".console-token"))));
+        String name = reader.name(config).orElse("anonymous");
+        Identity identity = reader.identity(config);
+        ConsoleLogin login = new ConsoleLogin(
+                TokenFile.readOrCreate(tokenFile.orElse(config.keyFolder().resolve(name + ".console-token"))));
         try (Client client = Clients.connect(config, identity, options);
                 ConsoleFeed feed =
                         new ConsoleFeed(client, identity, config, seedKeys, Duration.ofSeconds(timeoutSeconds));
@@ -93,20 +88,9 @@ public final class ConsoleCommand extends Subcommand {
         }
     }
 
-    private Set<ClientId> seedKeys(GroupConfig config) throws UsageException {
-        Set<ClientId> keys =
-                new TreeSet<>(seeds.isEmpty() ? config.keys().names().values() : List.of());
-        for (String seed : seeds) {
-            if (config.keys().names().containsKey(seed)) {
-                keys.add(config.keys().names().get(seed));
-            } else if (seed.matches("\\p{XDigit}{64}")) {
-                keys.add(new ClientId(ByteString.fromHex(seed)));
-            } else {
-                throw new UsageException(
-                        "unknown seed: expected a client's name from the key folder or a key of 64 hexadecimal digits, got "
-                                + SafeText.of(seed));
-            }
-        }
-        return keys;
+    private Set<ClientId> seedKeys(GroupConfig config) {
+        Map<String, ClientId> names = config.keys().names();
+        List<ClientId> given = Lists.transform(seeds, seed -> JsonEncoder.key(names, seed));
+        return UsageException.checked("unknown seed: ", () -> new TreeSet<>(seeds.isEmpty() ? names.values() : given));
     }
 }

@@ -5,7 +5,6 @@ import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped
 
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Suppliers;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,10 +53,8 @@ final class ConsoleFeed implements AutoCloseable {
     private final GroupConfig config;
 
     private final InstantSource clock = InstantSource.system();
-    private final ExecutorService readers = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-            .setDaemon(true)
-            .setNameFormat("kingcobra-console-read-%d")
-            .build());
+    private final ExecutorService readers = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("kingcobra-console-read-", 0).factory());
     private final OnDemandValue<ConsoleSnapshot> state;
     private final OnDemandValue<GroupStatus> status;
     private final OnDemandValue<Duration> probe;

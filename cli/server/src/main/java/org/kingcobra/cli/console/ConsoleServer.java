@@ -20,7 +20,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.monitor.HttpPort;
 import org.kingcobra.console.ConsolePage;
 import org.kingcobra.console.ConsoleSite;
@@ -47,7 +46,7 @@ final class ConsoleServer implements AutoCloseable {
     private final HttpPort port;
 
     /** The port 0 takes a free one. */
-    ConsoleServer(int port, ConsoleFeed feed, ConsoleLogin login) throws UsageException {
+    ConsoleServer(int port, ConsoleFeed feed, ConsoleLogin login) {
         this.login = login;
         this.feed = feed;
         this.port = new HttpPort(

@@ -1,23 +1,20 @@
 package org.kingcobra.cli.group;
 
 import com.google.common.base.Joiner;
-import com.google.common.collect.Lists;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.verify.ForkAudit;
 import org.kingcobra.bft.verify.ForkAudit.AuditedFolder;
 import org.kingcobra.bft.verify.ForkAudit.Branch;
 import org.kingcobra.bft.verify.ForkAudit.FaultyVoter;
 import org.kingcobra.bft.verify.ForkAudit.Fork;
-import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.RetiredKeyCaveat;
 
 /**
@@ -104,64 +101,43 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
         return lines;
     }
 
-    private record Json(
-            String schema,
-            int version,
-            Digest group,
-            long comparedBatches,
-            List<FolderJson> folders,
-            List<ForkJson> forks,
-            List<FaultyJson> faulty,
-            List<String> warnings) {}
-
-    private record FolderJson(Path path, long firstBatch, long lastBatch, List<String> problems) {}
-
-    private record ForkJson(Digest history, long sequence, int faultyAtLeast, List<BranchJson> branches) {}
-
-    private record BranchJson(Digest batch, long regency, List<Path> folders) {}
-
-    private record FaultyJson(
-            int replica,
-            ClientId key,
-            String party,
-            boolean knownRetired,
-            String kind,
-            long sequence,
-            long regency,
-            @Nullable Path proof) {}
-
-    void printJson(PrintWriter out) {
-        Json json = new Json(
-                "kingcobra.find-fork",
-                1,
-                audit.chain().groupId(),
-                audit.comparedBatches(),
-                Lists.transform(
-                        audit.folders(),
-                        each -> new FolderJson(each.path(), each.firstBatch(), each.lastBatch(), each.problems())),
-                Lists.transform(audit.forks(), AuditReport::forkJson),
-                Lists.transform(audit.faulty(), this::faultyJson),
-                audit.warnings());
-        out.print(JsonOutput.of(json) + "\n");
+    JsonObject json() {
+        return JsonObject.document("kingcobra.find-fork", 1)
+                .with("group", audit.chain().groupId())
+                .with("comparedBatches", audit.comparedBatches())
+                .withEach("folders", audit.folders(), AuditReport::folderJson)
+                .withEach("forks", audit.forks(), AuditReport::forkJson)
+                .withEach("faulty", audit.faulty(), this::faultyJson)
+                .with("warnings", audit.warnings());
     }
 
-    private static ForkJson forkJson(Fork fork) {
-        return new ForkJson(
-                fork.historyId(),
-                fork.sequence(),
-                fork.faultyAtLeast(),
-                Lists.transform(fork.branches(), each -> new BranchJson(each.batch(), each.regency(), each.folders())));
+    private static JsonObject folderJson(AuditedFolder folder) {
+        return new JsonObject()
+                .with("path", folder.path())
+                .with("firstBatch", folder.firstBatch())
+                .with("lastBatch", folder.lastBatch())
+                .with("problems", folder.problems());
     }
 
-    private FaultyJson faultyJson(FaultyVoter faulty) {
-        return new FaultyJson(
-                faulty.fault().replica(),
-                faulty.key(),
-                faulty.fault().accused().party(),
-                faulty.fault().accused().isRetired(),
-                faulty.fault().kind().name(),
-                faulty.sequence(),
-                faulty.regency(),
-                proofs.get(faulty.key()));
+    private static JsonObject forkJson(Fork fork) {
+        return new JsonObject()
+                .with("history", fork.historyId())
+                .with("sequence", fork.sequence())
+                .with("faultyAtLeast", fork.faultyAtLeast())
+                .withEach(
+                        "branches",
+                        fork.branches(),
+                        each -> new JsonObject()
+                                .with("batch", each.batch())
+                                .with("regency", each.regency())
+                                .with("folders", each.folders()));
+    }
+
+    private JsonObject faultyJson(FaultyVoter faulty) {
+        return RetiredKeyCaveat.json(faulty.fault().accused())
+                .with("kind", faulty.fault().kind().name())
+                .with("sequence", faulty.sequence())
+                .with("regency", faulty.regency())
+                .withPresent("proof", Optional.ofNullable(proofs.get(faulty.key())));
     }
 }

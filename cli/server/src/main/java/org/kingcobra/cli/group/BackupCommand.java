@@ -74,17 +74,15 @@ public final class BackupCommand extends Subcommand {
     private ServiceOptions services;
 
     @Override
-    public Integer call() throws UsageException, InterruptedException {
+    public Integer call() throws InterruptedException {
         GroupConfig config = group.load();
-        if (from.isEmpty() && !histories.isEmpty()) {
-            throw new UsageException("--history needs --from");
-        }
+        UsageException.check(!from.isEmpty() || histories.isEmpty(), "--history needs --from");
         Backups.Pace pace = GroupFileOptions.checked(
                 () -> new Backups.Pace((long) rateMegabytes << 20, Duration.ofSeconds(timeoutSeconds)));
         if (Files.exists(file)
                 || !Files.isDirectory(requireNonNull(file.toAbsolutePath().getParent()))) {
-            throw new UsageException(SafeText.line(
-                    file + " exists, or its folder does not: give --out a new name in an existing folder"));
+            throw new UsageException(
+                    file + " exists, or its folder does not: give --out a new name in an existing folder");
         }
         try {
             Backups.Backup backup = from.isEmpty()

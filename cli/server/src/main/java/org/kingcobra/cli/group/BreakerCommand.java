@@ -48,7 +48,7 @@ final class BreakerCommand extends Subcommand {
     private List<Integer> distrusted = List.of();
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         if (isRetry && (isForAllClients || !distrusted.isEmpty())) {
             throw new UsageException("--retry opens no breaker: use it without --all-clients and --distrust");
         }

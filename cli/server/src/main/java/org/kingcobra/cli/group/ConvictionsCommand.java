@@ -1,15 +1,13 @@
 package org.kingcobra.cli.group;
 
-import com.google.common.collect.Lists;
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +22,7 @@ import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.Subcommand;
@@ -61,7 +60,7 @@ public final class ConvictionsCommand extends Subcommand {
     private Optional<Path> proofs = Optional.empty();
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         UsageException.checkRange("--timeout", timeoutSeconds, 1, 86_400, " seconds");
         GroupConfig config = group.load();
         try (Client client =
@@ -72,13 +71,12 @@ public final class ConvictionsCommand extends Subcommand {
             if (proofs.isPresent()) {
                 writeProofs(proofs.get(), client, record, new GroupAuthority(client).chain(config.chain()));
             }
-            out().print(isJson ? json(record, evidence) : text(record, evidence));
+            out().print(isJson ? JsonOutput.of(json(record, evidence)) + "\n" : text(record, evidence));
             return record.convictedVoters().isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
         }
     }
 
-    private void writeProofs(Path folder, Client client, FaultRecord record, ConfigurationChain chain)
-            throws UsageException {
+    private void writeProofs(Path folder, Client client, FaultRecord record, ConfigurationChain chain) {
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
@@ -115,12 +113,13 @@ public final class ConvictionsCommand extends Subcommand {
                         .orElse(Assessment.consequence(record, conviction)));
     }
 
-    private static Optional<FaultRecord.Entry> member(FaultRecord record, ClientId key) {
-        return record.replicas().stream().filter(each -> each.key().equals(key)).findFirst();
-    }
-
     private static String accuser(FaultRecord record, ClientId key) {
-        return member(record, key).map(each -> "replica " + each.id() + ", ").orElse("") + "key " + key.abbreviated();
+        return record.replicas().stream()
+                        .filter(each -> each.key().equals(key))
+                        .findFirst()
+                        .map(each -> "replica " + each.id() + ", ")
+                        .orElse("")
+                + "key " + key.abbreviated();
     }
 
     private static String ground(Conviction conviction) {
@@ -132,70 +131,48 @@ public final class ConvictionsCommand extends Subcommand {
         };
     }
 
-    private record Json(
-            String schema,
-            int version,
-            List<ReplicaJson> replicas,
-            List<ConvictionJson> convictions,
-            int replacementsLeft,
-            Optional<String> advice) {}
+    private static JsonObject json(FaultRecord record, Map<Conviction, ByteString> evidence) {
+        return JsonObject.document("kingcobra.convictions", 1)
+                .withEach("replicas", record.replicas(), ConvictionsCommand::replicaJson)
+                .withEach(
+                        "convictions",
+                        record.convictions(),
+                        each -> json(record, each).with("evidence", requireNonNull(evidence.get(each))))
+                .with("replacementsLeft", record.replacementsLeft())
+                .with("advice", record.advice());
+    }
 
-    private record ReplicaJson(
-            int id,
-            ClientId key,
-            String party,
-            String role,
-            boolean convicted,
-            boolean skipped,
-            int presentIntervals,
-            int intervals) {}
+    private static JsonObject replicaJson(FaultRecord.Entry replica) {
+        return new JsonObject()
+                .with("id", replica.id())
+                .with("key", replica.key())
+                .with("party", replica.party())
+                .with("role", replica.role().name().toLowerCase(Locale.ROOT))
+                .with("convicted", replica.isConvicted())
+                .with("skipped", replica.isSkipped())
+                .with("presentIntervals", replica.availability().present())
+                .with("intervals", replica.availability().intervals());
+    }
 
-    private record ConvictionJson(
-            long number,
-            int replica,
-            ClientId key,
-            String party,
-            boolean retired,
-            String offense,
-            long offenseBatch,
-            ClientId accuser,
-            long batch,
-            Instant time,
-            Optional<Integer> replacedBy,
-            Optional<LiftJson> lift,
-            ByteString evidence) {}
-
-    private record LiftJson(long batch, Instant time, String reason) {}
-
-    private static String json(FaultRecord record, Map<Conviction, ByteString> evidence) {
-        List<ReplicaJson> replicas = Lists.transform(
-                record.replicas(),
-                each -> new ReplicaJson(
-                        each.id(),
-                        each.key(),
-                        each.party(),
-                        each.role().name().toLowerCase(Locale.ROOT),
-                        each.isConvicted(),
-                        each.isSkipped(),
-                        each.availability().present(),
-                        each.availability().intervals()));
-        List<ConvictionJson> convictions = new ArrayList<>();
-        evidence.forEach((each, bytes) -> convictions.add(new ConvictionJson(
-                each.number(),
-                each.replica(),
-                each.key(),
-                each.party(),
-                record.accused(each).isRetired(),
-                each.offense().name(),
-                each.offenseSequence(),
-                each.accuser(),
-                each.sequence(),
-                each.time(),
-                each.replacedBy(),
-                each.lift().map(lift -> new LiftJson(lift.sequence(), lift.time(), lift.reason())),
-                bytes)));
-        Json json =
-                new Json("kingcobra.convictions", 1, replicas, convictions, record.replacementsLeft(), record.advice());
-        return JsonOutput.of(json) + "\n";
+    private static JsonObject json(FaultRecord record, Conviction conviction) {
+        Optional<JsonObject> lifted = conviction
+                .lift()
+                .map(lift -> new JsonObject()
+                        .with("batch", lift.sequence())
+                        .with("time", lift.time())
+                        .with("reason", lift.reason()));
+        return new JsonObject()
+                .with("number", conviction.number())
+                .with("replica", conviction.replica())
+                .with("key", conviction.key())
+                .with("party", conviction.party())
+                .with("retired", record.accused(conviction).isRetired())
+                .with("offense", conviction.offense().name())
+                .with("offenseBatch", conviction.offenseSequence())
+                .with("accuser", conviction.accuser())
+                .with("batch", conviction.sequence())
+                .with("time", conviction.time())
+                .with("replacedBy", conviction.replacedBy())
+                .with("lift", lifted);
     }
 }

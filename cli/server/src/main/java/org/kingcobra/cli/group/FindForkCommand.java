@@ -15,6 +15,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ForkAudit;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
@@ -58,7 +59,7 @@ public final class FindForkCommand extends Subcommand {
     private boolean json;
 
     @Override
-    public Integer call() throws UsageException, IOException {
+    public Integer call() throws IOException {
         Optional<GroupConfig> config = GroupFileOptions.checked(() -> configFile.map(GroupConfig::load));
         ForkAudit audit;
         try {
@@ -67,15 +68,14 @@ public final class FindForkCommand extends Subcommand {
             }
             audit = config.isPresent() ? ForkAudit.of(folders, config.get().chain()) : ForkAudit.of(folders);
         } catch (IOException e) {
-            throw new UsageException(SafeText.line("nothing was audited: " + RecoverCommand.describe(e)));
+            throw new UsageException("nothing was audited: " + RecoverCommand.describe(e));
         }
         AuditReport report = new AuditReport(audit, writeProofs(audit));
         if (json) {
-            report.printJson(out());
+            show(JsonOutput.of(report.json()));
         } else {
-            report.lines().forEach(line -> out().print(SafeText.line(line) + "\n"));
+            report.lines().forEach(line -> show(SafeText.line(line)));
         }
-        out().flush();
         if (!audit.forks().isEmpty() || !audit.faulty().isEmpty()) {
             return ExitCode.FOUND_WRONG;
         }
@@ -83,7 +83,7 @@ public final class FindForkCommand extends Subcommand {
     }
 
     /** A file is named after its content, so a later audit replaces no other proof. */
-    private Map<ClientId, Path> writeProofs(ForkAudit audit) throws UsageException {
+    private Map<ClientId, Path> writeProofs(ForkAudit audit) {
         Map<ClientId, Path> files = new LinkedHashMap<>();
         if (proofFolder.isPresent()) {
             for (ForkAudit.FaultyVoter faulty : audit.faulty()) {

@@ -22,7 +22,7 @@ public final class GroupFileOptions {
             description = "the folder that contains the key files (default: the folder of --config)")
     private @Nullable Path keys;
 
-    public GroupConfig load() throws UsageException {
+    public GroupConfig load() {
         GroupConfig config = checked(() -> GroupConfig.load(file));
         return keys == null ? config : config.withKeyFolder(keys);
     }
@@ -32,7 +32,7 @@ public final class GroupFileOptions {
     }
 
     /** Reports a bad option or file as a usage error. */
-    public static <T> T checked(Supplier<T> action) throws UsageException {
+    public static <T> T checked(Supplier<T> action) {
         return UsageException.checked("", action);
     }
 }

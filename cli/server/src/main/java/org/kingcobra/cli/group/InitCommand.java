@@ -80,7 +80,7 @@ public final class InitCommand extends Subcommand {
     private Map<String, String> settings = new TreeMap<>();
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         try {
             Optional<Consortium> parties = cards.read(target);
             String choice = Objects.requireNonNullElse(standardServices, parties.isEmpty() ? "all" : "none");
@@ -92,7 +92,7 @@ public final class InitCommand extends Subcommand {
             }
             return parties.isPresent() ? found(parties.get(), all) : bootstrapAlone(choice);
         } catch (IOException | IllegalArgumentException | GroupStartException e) {
-            throw new UsageException(SafeText.line(RecoverCommand.describe(e)));
+            throw new UsageException(RecoverCommand.describe(e));
         }
     }
 
@@ -119,7 +119,7 @@ public final class InitCommand extends Subcommand {
         return ExitCode.OK;
     }
 
-    private int bootstrapAlone(String choice) throws UsageException {
+    private int bootstrapAlone(String choice) {
         GroupConfig config = create(choice);
         out().print(config.genesis() + " replicas, which tolerates "
                 + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME) + "\n");
@@ -140,7 +140,7 @@ public final class InitCommand extends Subcommand {
         return ExitCode.OK;
     }
 
-    private GroupConfig create(String choice) throws UsageException {
+    private GroupConfig create(String choice) {
         List<Address> all = target.addresses(standbys);
         int voters = all.size() - standbys;
         GroupConfig made = GroupConfig.create(

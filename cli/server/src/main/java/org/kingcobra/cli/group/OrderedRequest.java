@@ -63,14 +63,8 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
 
     private static OrderedRequest of(String caller, RequestedOperation signed) {
         CoreCommandProto core = coreOf(signed);
-        RequestedOperation request = signed;
-        if (core.hasRead() && core.getRead().getService() != CoreCommands.TAG) {
-            request = new RequestedOperation(
-                    core.getRead().getService(), core.getRead().getQuery());
-        } else if (core.getAuthority().hasRequest()) {
-            request =
-                    new RequestedOperation(NamedRequest.TAG, core.getAuthority().getRequest());
-        } else if (signed.service() == CoreCommands.TAG) {
+        RequestedOperation request = inner(signed);
+        if (request.service() == CoreCommands.TAG) {
             Enum<?> kind = core.hasAuthority() ? core.getAuthority().getCommandCase() : core.getCommandCase();
             return new OrderedRequest(caller, Ascii.toLowerCase(kind.name()), signed.payload(), !core.hasAuthority());
         }
@@ -109,6 +103,18 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
 
     public String json(long batch) {
         return JsonOutput.of(ImmutableMap.of("batch", batch, "key", caller, "type", type, "base64", body));
+    }
+
+    /** The query of an ordered read, the request of an approval, or else the request itself. */
+    public static RequestedOperation inner(RequestedOperation signed) {
+        CoreCommandProto core = coreOf(signed);
+        if (core.hasRead()) {
+            return new RequestedOperation(
+                    core.getRead().getService(), core.getRead().getQuery());
+        }
+        return core.getAuthority().hasRequest()
+                ? new RequestedOperation(NamedRequest.TAG, core.getAuthority().getRequest())
+                : signed;
     }
 
     /** A command of the core; one without a case for any other request. */

@@ -11,7 +11,6 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.admin.PartyCard;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
@@ -57,11 +56,10 @@ public final class PartyCommand extends Subcommand {
     private Optional<String> standbyHost = Optional.empty();
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         KeyFolder keys = new KeyFolder(folder);
         if (keys.has(KeyFolder.REPLICA) || Files.exists(folder.resolve(GroupConfig.FILE_NAME))) {
-            throw new UsageException(
-                    SafeText.line(folder + " is in use, and a card serves one group only: choose a new folder"));
+            throw new UsageException(folder + " is in use, and a card serves one group only: choose a new folder");
         }
         boolean hasKey = keys.has(GroupConfig.AUTHORITY);
         Identity key =
@@ -85,7 +83,7 @@ public final class PartyCommand extends Subcommand {
             keys.saveName(GroupConfig.AUTHORITY, key.id());
             Files.writeString(file, card.text(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
         } catch (IOException | GroupStartException e) {
-            throw new UsageException(SafeText.line("cannot write to " + folder + ": " + RecoverCommand.describe(e)));
+            throw new UsageException("cannot write to " + folder + ": " + RecoverCommand.describe(e));
         }
         out().print("Send " + file + " to the other parties. It holds no secret.\n"
                 + (hasKey

@@ -14,28 +14,30 @@ import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Option;
 
 /** The key with which a command reads the group's state. */
-final class ReaderOptions {
+public final class ReaderOptions {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "authenticate with the key file NAME.p12, which the group must serve (default:"
-                    + " authority, if that key is in the key folder)")
+            description = "authenticate with the key file NAME.p12, which the group must serve. It decides whose data"
+                    + " is shown (default: authority, if that key is in the key folder)")
     private Optional<String> name = Optional.empty();
 
-    /** The named key, or else the authority's if it is here. */
-    Optional<Identity> operator(GroupConfig config) throws UsageException {
-        return GroupFileOptions.checked(
-                () -> name.or(() -> Optional.of(GroupConfig.AUTHORITY).filter(config.keys()::has))
-                        .map(config::identity));
+    /** The given name, or else the authority's if its key is here. */
+    public Optional<String> name(GroupConfig config) {
+        return name.or(() -> Optional.of(GroupConfig.AUTHORITY).filter(config.keys()::has));
+    }
+
+    Optional<Identity> operator(GroupConfig config) {
+        return GroupFileOptions.checked(() -> name(config).map(config::identity));
     }
 
     /** The named key, or else the authority's if it is here, or else a new one. */
-    Identity identity(GroupConfig config) throws UsageException {
+    public Identity identity(GroupConfig config) {
         return operator(config).orElseGet(Identities::generate);
     }
 
     /** Like {@link #identity}, for a command that still works if the default key cannot be read. */
-    Identity identityOrNew(GroupConfig config, Consumer<String> warnings) throws UsageException {
+    Identity identityOrNew(GroupConfig config, Consumer<String> warnings) {
         try {
             return identity(config);
         } catch (UsageException e) {

@@ -2,7 +2,6 @@ package org.kingcobra.cli.group;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -26,7 +25,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.Subcommand;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.monitor.MonitorServer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -93,12 +91,8 @@ public final class ReplicaCommand extends Subcommand {
                     + " interfaces unless its address is loopback)")
     private Optional<String> listen = Optional.empty();
 
-    @Option(
-            names = "--monitor",
-            paramLabel = "HOST:PORT",
-            description = "serve health checks (/livez, /readyz) and Prometheus metrics (/metrics) at this address"
-                    + " (default: off)")
-    private Optional<String> monitor = Optional.empty();
+    @Mixin
+    private MonitorServer.Options monitor;
 
     @Option(
             names = "--idle-after-leaving",
@@ -158,18 +152,14 @@ public final class ReplicaCommand extends Subcommand {
     private Map<Integer, LocalDate> lostVoters = new TreeMap<>();
 
     @Override
-    public Integer call() throws UsageException, InterruptedException {
+    public Integer call() throws InterruptedException {
         GroupConfig config = group.load();
         id = GroupFileOptions.checked(() -> namedId.orElseGet(() -> idOfKey(config)));
         ReplicaOptions options = GroupFileOptions.checked(() -> options(config));
         List<Mount> mounts = services.checkedMounts(config.services(), Optional.of(config.genesis())).stream()
                 .map(mount -> mount.withIdenticalBehavior(identicalCodeIds))
                 .toList();
-        Optional<Address> watched = GroupFileOptions.checked(() -> monitor.map(Address::parse));
-        try (MonitorServer http = watched.isPresent()
-                ? new MonitorServer(new InetSocketAddress(
-                        watched.get().host(), watched.get().port()))
-                : null) {
+        try (MonitorServer http = monitor.start(MonitorServer::new)) {
             if (!idlesAfterLeaving || !isIdReused(config, options)) {
                 try (ReplicaServer server = Replicas.join(config, id, options, mounts.toArray(Mount[]::new))) {
                     if (http != null) {

@@ -16,14 +16,17 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.http.internal.JsonEncoder;
+import org.kingcobra.http.internal.MoneyFields;
 
 /** Converts a proposed command of a service to and from JSON, by the group's own schema. */
 public final class RequestText {
     private final Supplier<ApiSchema> schema;
+    private final MoneyFields money;
 
     /** It reads the schema once, when it first needs it. */
     public RequestText(Client client) {
         schema = Suppliers.memoize(() -> Describe.ask(client));
+        money = new MoneyFields(client);
     }
 
     /** All that a proposal would do. */
@@ -49,10 +52,7 @@ public final class RequestText {
     }
 
     String answer(ByteString payload, Reply reply) {
-        return NamedRequest.decode(payload)
-                .flatMap(request -> command(request.name()))
-                .flatMap(entry -> JsonDecoder.decoded(
-                        schema.get(), reply.result(), _ -> entry.answer().orElseThrow()))
+        return money.answer(schema.get(), payload, reply.result())
                 .orElseGet(() -> JsonDecoder.undecoded(reply.result()));
     }
 

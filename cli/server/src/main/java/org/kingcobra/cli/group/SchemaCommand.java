@@ -34,15 +34,15 @@ public final class SchemaCommand extends Subcommand {
     private String packageName = ProtoFile.DEFAULT_PACKAGE;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         if (services.isEmpty() || version < Mount.FIRST_VERSION) {
             throw new UsageException(
                     "no service, or an invalid version: give --service CLASS, and a --service-version of at least 1");
         }
         ApiSchema schema = Services.schema(services.named(), version);
-        if (schema.entries().isEmpty()) {
-            throw new UsageException("nothing to print: specify a typed service with a command, a query or an event");
-        }
+        UsageException.check(
+                !schema.entries().isEmpty(),
+                "nothing to print: specify a typed service with a command, a query or an event");
         out().print(GroupFileOptions.checked(() -> ProtoFile.print(schema, packageName)));
         return ExitCode.OK;
     }

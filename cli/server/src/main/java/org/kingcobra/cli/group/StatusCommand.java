@@ -4,18 +4,18 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Lists;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Streams;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -35,12 +35,12 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.Breaker;
-import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.bft.status.Split;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
@@ -97,89 +97,10 @@ public final class StatusCommand extends Subcommand {
     /** It shows how slow this process is. */
     private Duration longestPoll = Duration.ZERO;
 
-    private record Json(
-            String schema,
-            int version,
-            long ready,
-            long faultsStillTolerated,
-            OptionalInt leader,
-            Optional<Digest> history,
-            List<ReplicaJson> replicas,
-            List<FindingJson> findings,
-            List<FindingJson> detections,
-            boolean detectionsRead,
-            List<ShareJson> shares,
-            List<BreakerJson> breakers,
-            List<String> notes) {}
-
-    private record FindingJson(
-            String kind, String subject, String name, String evidence, String reason, String severity) {
-        static Stream<FindingJson> of(Topic topic) {
-            String kind = Ascii.toLowerCase(topic.kind().name());
-            String severity = Ascii.toLowerCase(topic.severity().name());
-            return topic.findings().stream()
-                    .map(each -> new FindingJson(
-                            kind, each.subject(), each.name(), each.evidenceWord(), each.reason(), severity));
-        }
-    }
-
-    private record ReplicaJson(
-            int id,
-            ClientId key,
-            String party,
-            String address,
-            String role,
-            String state,
-            Optional<Boolean> convicted,
-            Optional<ReportJson> report,
-            String problem) {}
-
-    private record ReportJson(
-            int release,
-            long sequence,
-            Digest chainHead,
-            Optional<Digest> history,
-            int linkedPeers,
-            Instant certificateExpiry,
-            List<RoundTripJson> roundTrips,
-            Optional<CatchUpJson> catchUp,
-            List<ServiceJson> services,
-            Optional<BreakerJson> breakerVote,
-            List<BreakerJson> declinedQueries) {}
-
-    private record BreakerJson(long batch, String service, String handler, Optional<ClientId> client) {
-        BreakerJson(Breaker breaker) {
-            this(breaker.batch(), breaker.service(), breaker.handler(), breaker.client());
-        }
-    }
-
-    private record ShareJson(
-            String name, long storedBytes, long capacityBytes, Optional<BigDecimal> daysUntilFull, boolean needsRoom) {
-        ShareJson(ShareForecast share) {
-            this(
-                    share.share(),
-                    share.storedBytes(),
-                    share.capacityBytes(),
-                    share.daysUntilFull().stream()
-                            .mapToObj(days -> BigDecimal.valueOf(days).setScale(4, RoundingMode.DOWN))
-                            .findFirst(),
-                    share.needsRoom());
-        }
-    }
-
-    private record ServiceJson(String name, int tag) {}
-
-    private record CatchUpJson(String stage, long done, long total) {
-        CatchUpJson(CatchUpProgress progress) {
-            this(progress.stage().name().toLowerCase(Locale.ROOT), progress.done(), progress.total());
-        }
-    }
-
-    private record RoundTripJson(int peer, long micros) {}
-
     @Override
-    public Integer call() throws UsageException, InterruptedException {
-        checkOptions();
+    public Integer call() throws InterruptedException {
+        UsageException.checkAtLeast("--timeout-ms", timeoutMillis, 1);
+        UsageException.checkAtLeast("--wait", waitSeconds, 0);
         GroupConfig config = group.load();
         Identity identity = reader.identityOrNew(config, this::warn);
         GroupStatus status = poll(config, identity);
@@ -206,24 +127,21 @@ public final class StatusCommand extends Subcommand {
         long left = assessment.faultsStillTolerated().orElseThrow();
         String services = release(status) + (left < 0 ? "" : ServiceLines.of(status));
         if (isJson) {
-            Json json = new Json(
-                    "kingcobra.status",
-                    1,
-                    ready,
-                    left,
-                    status.leader(),
-                    status.historyId(),
-                    Lists.transform(status.replicas(), each -> replicaJson(each, snapshot.replicas())),
-                    topics.stream().flatMap(FindingJson::of).toList(),
-                    topics.stream()
-                            .filter(topic -> DETECTIONS.contains(topic.kind().scope()))
-                            .flatMap(FindingJson::of)
-                            .toList(),
-                    snapshot.readAt().isPresent(),
-                    Lists.transform(snapshot.shares(), ShareJson::new),
-                    Lists.transform(status.openBreakers(), BreakerJson::new),
-                    Stream.concat(services.lines(), notes.stream()).toList());
-            out().print(JsonOutput.of(json) + "\n");
+            JsonObject json = JsonObject.document("kingcobra.status", 1)
+                    .with("ready", ready)
+                    .with("faultsStillTolerated", left)
+                    .with("leader", status.leader())
+                    .with("history", status.historyId())
+                    .withEach("replicas", status.replicas(), each -> replicaJson(each, snapshot.replicas()))
+                    .with("findings", findingsJson(topics, EnumSet.allOf(Scope.class)))
+                    .with("detections", findingsJson(topics, DETECTIONS))
+                    .with("detectionsRead", snapshot.readAt().isPresent())
+                    .withEach("shares", snapshot.shares(), StatusCommand::shareJson)
+                    .withEach("breakers", status.openBreakers(), StatusCommand::breakerJson)
+                    .with(
+                            "notes",
+                            Stream.concat(services.lines(), notes.stream()).toList());
+            show(JsonOutput.of(json));
         } else {
             printTable(out(), status, assessment.convictedVoters());
             out().print(services);
@@ -261,14 +179,6 @@ public final class StatusCommand extends Subcommand {
                 .distinct()
                 .toList();
         return releases.size() == 1 ? Release.describe(releases.getFirst()) + ", at every replica that answered\n" : "";
-    }
-
-    private void checkOptions() throws UsageException {
-        if (timeoutMillis < 1) {
-            throw new UsageException("invalid --timeout-ms: expected at least 1, got " + timeoutMillis);
-        } else if (waitSeconds < 0) {
-            throw new UsageException("invalid --wait: expected 0 or more seconds, got " + waitSeconds);
-        }
     }
 
     /**
@@ -328,8 +238,7 @@ public final class StatusCommand extends Subcommand {
         }
     }
 
-    private List<String> commandsOfSplit(GroupConfig config, GroupStatus status)
-            throws UsageException, InterruptedException {
+    private List<String> commandsOfSplit(GroupConfig config, GroupStatus status) throws InterruptedException {
         Optional<Long> sequence = status.split().filter(Split::isExact).map(Split::batch);
         if (sequence.isEmpty() || status.historyId().isEmpty()) {
             return List.of();
@@ -373,42 +282,90 @@ public final class StatusCommand extends Subcommand {
         }
     }
 
-    private static ReplicaJson replicaJson(GroupStatus.MemberStatus replica, Optional<FaultRecord> record) {
+    private static List<JsonObject> findingsJson(List<Topic> topics, Set<Scope> scopes) {
+        return topics.stream()
+                .filter(topic -> scopes.contains(topic.kind().scope()))
+                .flatMap(topic -> topic.findings().stream().map(each -> findingJson(topic, each)))
+                .toList();
+    }
+
+    private static JsonObject findingJson(Topic topic, Finding finding) {
+        return new JsonObject()
+                .with("kind", word(topic.kind()))
+                .with("subject", finding.subject())
+                .with("name", finding.name())
+                .with("evidence", finding.evidenceWord())
+                .with("reason", finding.reason())
+                .with("severity", word(topic.severity()));
+    }
+
+    private static JsonObject replicaJson(GroupStatus.MemberStatus replica, Optional<FaultRecord> record) {
         String role = replica.votes() ? "voter" : "learner";
-        return new ReplicaJson(
-                replica.id(),
-                replica.key(),
-                replica.party(),
-                replica.address(),
-                replica.isStandby() ? "standby" : role,
-                state(replica),
-                record.map(read -> read.replicas().stream()
-                        .anyMatch(each -> each.key().equals(replica.key()) && each.isConvicted())),
-                replica.report()
-                        .map(own -> new ReportJson(
-                                own.release(),
-                                own.sequence(),
-                                own.chainHead(),
-                                own.historyId(),
-                                own.linkedPeers(),
-                                own.certificateExpiry(),
-                                own.roundTrips().entrySet().stream()
-                                        .map(each -> new RoundTripJson(
-                                                each.getKey(), TimeUnit.MICROSECONDS.convert(each.getValue())))
-                                        .toList(),
-                                own.catchUp().map(CatchUpJson::new),
-                                own.services().stream()
-                                        .map(service -> new ServiceJson(service.name(), service.tag()))
-                                        .toList(),
-                                own.breakers().vote().map(BreakerJson::new),
-                                Lists.transform(own.breakers().declinedQueries(), BreakerJson::new))),
-                replica.problem());
+        Optional<Boolean> convicted = record.map(read ->
+                read.replicas().stream().anyMatch(each -> each.key().equals(replica.key()) && each.isConvicted()));
+        return new JsonObject()
+                .with("id", replica.id())
+                .with("key", replica.key())
+                .with("party", replica.party())
+                .with("address", replica.address())
+                .with("role", replica.isStandby() ? "standby" : role)
+                .with("state", state(replica))
+                .with("convicted", convicted)
+                .with("report", replica.report().map(StatusCommand::reportJson))
+                .with("problem", replica.problem());
+    }
+
+    private static JsonObject reportJson(GroupStatus.SelfReport own) {
+        Optional<JsonObject> catchUp = own.catchUp()
+                .map(progress -> new JsonObject()
+                        .with("stage", word(progress.stage()))
+                        .with("done", progress.done())
+                        .with("total", progress.total()));
+        return new JsonObject()
+                .with("release", own.release())
+                .with("sequence", own.sequence())
+                .with("chainHead", own.chainHead())
+                .with("history", own.historyId())
+                .with("linkedPeers", own.linkedPeers())
+                .with("certificateExpiry", own.certificateExpiry())
+                .withEach(
+                        "roundTrips",
+                        List.copyOf(own.roundTrips().entrySet()),
+                        each -> new JsonObject()
+                                .with("peer", each.getKey())
+                                .with("micros", TimeUnit.MICROSECONDS.convert(each.getValue())))
+                .with("catchUp", catchUp)
+                .withEach("services", own.services(), each -> ImmutableMap.of("name", each.name(), "tag", each.tag()))
+                .with("breakerVote", own.breakers().vote().map(StatusCommand::breakerJson))
+                .withEach("declinedQueries", own.breakers().declinedQueries(), StatusCommand::breakerJson);
+    }
+
+    private static JsonObject breakerJson(Breaker breaker) {
+        return new JsonObject()
+                .with("batch", breaker.batch())
+                .with("service", breaker.service())
+                .with("handler", breaker.handler())
+                .with("client", breaker.client());
+    }
+
+    private static JsonObject shareJson(ShareForecast share) {
+        Optional<BigDecimal> days = share.daysUntilFull().stream()
+                .mapToObj(exact -> BigDecimal.valueOf(exact).setScale(4, RoundingMode.DOWN))
+                .findFirst();
+        return new JsonObject()
+                .with("name", share.share())
+                .with("storedBytes", share.storedBytes())
+                .with("capacityBytes", share.capacityBytes())
+                .with("daysUntilFull", days)
+                .with("needsRoom", share.needsRoom());
+    }
+
+    private static String word(Enum<?> constant) {
+        return Ascii.toLowerCase(constant.name());
     }
 
     private static String state(GroupStatus.MemberStatus replica) {
-        return replica.health()
-                .map(health -> health.name().toLowerCase(Locale.ROOT))
-                .orElse("down");
+        return replica.health().map(StatusCommand::word).orElse("down");
     }
 
     private static String place(GroupStatus.MemberStatus replica) {

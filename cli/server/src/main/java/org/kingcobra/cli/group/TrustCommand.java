@@ -6,7 +6,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.Subcommand;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.http.HttpGateway;
 import org.kingcobra.http.internal.OpenApi;
 import picocli.CommandLine.Command;
@@ -33,7 +32,7 @@ public final class TrustCommand extends Subcommand {
     private boolean printsOpenApi;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         GroupConfig config = group.load();
         try (Client client = ReaderOptions.connect(config, reader.identity(config), Duration.ofMinutes(1))) {
             String text = printsOpenApi ? OpenApi.of(Describe.ask(client)) : HttpGateway.trustFile(client);

@@ -17,7 +17,6 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
-import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.verify.Proven;
@@ -107,28 +106,13 @@ public record AuditedCall(
 
     private AuditedCall unwrapped() {
         CoreCommandProto core = core();
-        if (core.hasRead()) {
-            int service = core.getRead().getService();
-            return as(
-                    service == CoreCommands.TAG ? Kind.CORE : Kind.QUERY,
-                    new RequestedOperation(service, core.getRead().getQuery()),
-                    0);
-        } else if (core.hasAuthority()) {
-            AuthorityCommandProto approval = core.getAuthority();
-            return as(
-                    Kind.AUTHORITY,
-                    approval.hasRequest() ? new RequestedOperation(NamedRequest.TAG, approval.getRequest()) : request,
-                    approval.getProposal());
-        } else if (request.service() == CoreCommands.TAG) {
-            return as(Kind.CORE, request, 0);
-        }
-        return this;
-    }
-
-    private AuditedCall as(Kind other, RequestedOperation inner, long approved) {
-        Optional<String> id = Optional.of(core().getAuthority().getId())
+        RequestedOperation inner = OrderedRequest.inner(request);
+        Kind ofRequest = inner.service() == CoreCommands.TAG ? Kind.CORE : core.hasRead() ? Kind.QUERY : kind;
+        Kind other = core.hasAuthority() ? Kind.AUTHORITY : ofRequest;
+        Optional<String> id = Optional.of(core.getAuthority().getId())
                 .filter(ExecuteOnce::isId)
                 .or(this::requestId);
+        long approved = core.getAuthority().getProposal();
         return new AuditedCall(batch, signed, other, inner, reply, id, isRepeat, approved);
     }
 

@@ -30,7 +30,7 @@ import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.cli.JsonOutput.Inline;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput.Raw;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.group.OrderedRequest;
@@ -77,24 +77,19 @@ public final class CallDecoder {
         }
 
         @Override
-        public ListedLine.CauseJson json() {
+        public JsonObject json() {
             return json(Optional.of(call.signed().caller().client()));
         }
 
         /** A receipt holds only the key, and not its client. */
-        ListedLine.CauseJson json(Optional<ClientId> client) {
-            return new ListedLine.CauseJson(
-                    call.batch(),
-                    call.time(),
-                    client,
-                    Optional.of(call.key()),
-                    call.signed().caller().party(),
-                    kind(),
-                    null,
-                    jsonOf(type, request, call.reply(), answer),
-                    call.requestId(),
-                    call.isRepeat(),
-                    Optional.of(call.proposal()).filter(number -> number != 0));
+        JsonObject json(Optional<ClientId> client) {
+            Optional<String> party = call.signed().caller().party();
+            return ListedLine.origin(call.batch(), call.time(), client, Optional.of(call.key()), party)
+                    .with("kind", kind())
+                    .withAll(jsonOf(type, request, call.reply(), answer))
+                    .with("requestId", call.requestId())
+                    .with("isRepeat", call.isRepeat())
+                    .with("proposal", Optional.of(call.proposal()).filter(number -> number != 0));
         }
     }
 
@@ -257,9 +252,12 @@ public final class CallDecoder {
     }
 
     /** The members of a JSON object that commands, runs and nested calls have in common. */
-    static Inline jsonOf(String type, String request, Reply reply, String answer) {
-        record Json(String type, Raw request, String status, Raw answer) {}
-        return new Inline(new Json(type, new Raw(request), reply.statusName(), new Raw(answer)));
+    static JsonObject jsonOf(String type, String request, Reply reply, String answer) {
+        return new JsonObject()
+                .with("type", type)
+                .with("request", new Raw(request))
+                .with("status", reply.statusName())
+                .with("answer", new Raw(answer));
     }
 
     private static String inWords(ByteString change) {

@@ -91,42 +91,37 @@ final class CallFilter {
         return !parties.isEmpty() || since.isPresent() || before.isPresent();
     }
 
-    Predicate<OrderedRequest> ofRequests(GroupConfig group) throws UsageException {
-        Predicate<String> callers = callers(group.keys().names());
+    Predicate<OrderedRequest> ofRequests(GroupConfig group) {
+        Selection wanted = of(group.keys().names());
         return request ->
-                (showsCore || !request.isCore()) && callers.test(request.caller()) && admitsType(request.type());
+                (showsCore || !request.isCore()) && wanted.wants(request.caller()) && wanted.admitsType(request.type());
     }
 
-    private Predicate<String> callers(Map<String, ClientId> names) throws UsageException {
+    private Predicate<String> callers(Map<String, ClientId> names) {
         List<String> prefixes = new ArrayList<>();
         for (String key : keys) {
             ClientId named = names.get(key);
             if (named == null && !key.matches("\\p{XDigit}{8,64}")) {
-                throw new UsageException(SafeText.line(
-                        "unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of " + names.keySet()));
+                throw new UsageException(
+                        "unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of " + names.keySet());
             }
             prefixes.add(named == null ? Ascii.toLowerCase(key) : named.toHex());
         }
         return caller -> prefixes.isEmpty() || prefixes.stream().anyMatch(caller::startsWith);
     }
 
-    Selection of(Map<String, ClientId> names) throws UsageException {
-        return new Selection(
-                callers(names),
-                since.isPresent() ? time(since.get()) : Instant.MIN,
-                before.isPresent() ? time(before.get()) : Instant.MAX);
+    Selection of(Map<String, ClientId> names) {
+        return new Selection(callers(names));
     }
 
     /** The options for one replay. */
     final class Selection {
         private final Predicate<String> clients;
-        private final Instant from;
-        private final Instant end;
+        private final Instant from = since.map(CallFilter::time).orElse(Instant.MIN);
+        private final Instant end = before.map(CallFilter::time).orElse(Instant.MAX);
 
-        private Selection(Predicate<String> clients, Instant from, Instant end) {
+        private Selection(Predicate<String> clients) {
             this.clients = clients;
-            this.from = from;
-            this.end = end;
         }
 
         /** Applies the filters by party and time. */
@@ -137,7 +132,7 @@ final class CallFilter {
         }
 
         boolean admitsType(String type) {
-            return CallFilter.this.admitsType(type);
+            return types.isEmpty() || types.contains(type);
         }
 
         boolean showsCore() {
@@ -183,11 +178,7 @@ final class CallFilter {
         return wanted.test(client);
     }
 
-    private boolean admitsType(String type) {
-        return types.isEmpty() || types.contains(type);
-    }
-
-    private static Instant time(String text) throws UsageException {
+    private static Instant time(String text) {
         try {
             return Instant.parse(text.contains("T") ? text : text + "T00:00:00Z");
         } catch (DateTimeParseException e) {

@@ -1,20 +1,18 @@
 package org.kingcobra.cli.history;
 
-import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.untyped.DueWork;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
-import org.kingcobra.cli.JsonOutput.Inline;
 import org.kingcobra.cli.JsonOutput.Raw;
 import org.kingcobra.cli.group.OrderedRequest;
 
@@ -31,21 +29,19 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
 
         String text();
 
-        CauseJson json();
+        JsonObject json();
     }
 
-    record CauseJson(
-            long batch,
-            Instant time,
-            Optional<ClientId> caller,
-            Optional<ClientId> key,
-            Optional<String> party,
-            String kind,
-            @Nullable String service,
-            Inline call,
-            Optional<String> requestId,
-            boolean isRepeat,
-            Optional<Long> proposal) {}
+    /** The members with which the JSON of a command or a run begins. */
+    static JsonObject origin(
+            long batch, Instant time, Optional<ClientId> caller, Optional<ClientId> key, Optional<String> party) {
+        return new JsonObject()
+                .with("batch", batch)
+                .with("time", time)
+                .with("caller", caller)
+                .with("key", key)
+                .with("party", party);
+    }
 
     /** @param request the JSON of the timer's record, or of the expired key */
     record ShownRun(long batch, ServiceEffect.Run run, Requester owner, String kind, String type, String request)
@@ -67,20 +63,15 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
         }
 
         @Override
-        public CauseJson json() {
-            Inline call = CallDecoder.jsonOf(type, request, run.reply(), CallDecoder.explanation(run.reply()));
-            return new CauseJson(
-                    batch,
-                    time(),
-                    Optional.of(run.client()).filter(_ -> hasClient()),
-                    Optional.empty(),
-                    owner.party(),
-                    kind,
-                    run.service(),
-                    call,
-                    Optional.empty(),
-                    false,
-                    Optional.empty());
+        public JsonObject json() {
+            Optional<ClientId> client = Optional.of(run.client()).filter(_ -> hasClient());
+            return origin(batch, time(), client, Optional.empty(), owner.party())
+                    .with("kind", kind)
+                    .with("service", run.service())
+                    .withAll(CallDecoder.jsonOf(type, request, run.reply(), CallDecoder.explanation(run.reply())))
+                    .with("requestId", Optional.empty())
+                    .with("isRepeat", false)
+                    .with("proposal", Optional.empty());
         }
     }
 
@@ -90,7 +81,7 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
 
         String text(String indent);
 
-        Record json();
+        JsonObject json();
 
         /** This effect, and all within it. */
         Stream<ShownEffect> flattened();
@@ -105,10 +96,13 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
         }
 
         @Override
-        public Record json() {
-            record Json(String kind, String service, String type, Optional<String> subject, Raw event) {}
-            return new Json(
-                    "event", service, type, Optional.of(subject).filter(text -> !text.isEmpty()), new Raw(event));
+        public JsonObject json() {
+            return new JsonObject()
+                    .with("kind", "event")
+                    .with("service", service)
+                    .with("type", type)
+                    .with("subject", Optional.of(subject).filter(text -> !text.isEmpty()))
+                    .with("event", new Raw(event));
         }
 
         @Override
@@ -126,13 +120,12 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
         }
 
         @Override
-        public Record json() {
-            record Json(String kind, String service, Inline call, List<Record> effects) {}
-            return new Json(
-                    "call",
-                    call.service(),
-                    CallDecoder.jsonOf(type, request, call.reply(), answer),
-                    Lists.transform(effects, ShownEffect::json));
+        public JsonObject json() {
+            return new JsonObject()
+                    .with("kind", "call")
+                    .with("service", call.service())
+                    .withAll(CallDecoder.jsonOf(type, request, call.reply(), answer))
+                    .withEach("effects", effects, ShownEffect::json);
         }
 
         @Override
@@ -155,9 +148,8 @@ record ListedLine(Cause cause, List<ShownEffect> effects, int omittedEffects) {
     }
 
     String json() {
-        record Json(Inline cause, List<Record> effects, int omittedEffects) {}
         return JsonOutput.of(
-                new Json(new Inline(cause.json()), Lists.transform(effects, ShownEffect::json), omittedEffects));
+                cause.json().withEach("effects", effects, ShownEffect::json).with("omittedEffects", omittedEffects));
     }
 
     private static String textOf(List<ShownEffect> effects, String indent) {

@@ -18,7 +18,7 @@ import org.kingcobra.cli.UsageException;
 /** The map or cell that {@code --map} prints. */
 record StoredMap(String service, Declaration declaration) {
     /** Finds {@code SERVICE.NAME} before the replay, which may take long. */
-    static StoredMap named(String name, List<Mount> mounts) throws UsageException {
+    static StoredMap named(String name, List<Mount> mounts) {
         SortedMap<String, StoredMap> all = new TreeMap<>();
         for (Mount mount : mounts) {
             Services.declarations(mount).stream()

@@ -79,8 +79,7 @@ public final class HttpPort implements AutoCloseable {
             InetSocketAddress address,
             int workerCount,
             Function<HttpRequest, FullHttpResponse> responder,
-            Predicate<HttpRequest> isQuick)
-            throws UsageException {
+            Predicate<HttpRequest> isQuick) {
         this.responder = responder;
         this.isQuick = isQuick;
         connectionsMax = workerCount * CONNECTIONS_MAX;

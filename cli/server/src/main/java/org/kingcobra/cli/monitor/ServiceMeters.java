@@ -6,7 +6,6 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import com.google.common.primitives.Longs;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -56,10 +55,8 @@ final class ServiceMeters implements AutoCloseable {
     /** Within those bounds, a pause is this many times as long as the read before it. */
     private static final int PAUSE_FACTOR = 50;
 
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
-            .setDaemon(true)
-            .setNameFormat("kingcobra-service-meters")
-            .build());
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("kingcobra-service-meters").factory());
 
     private Optional<List<Finding>> warnings = Optional.empty();
     private WaitingWork waiting = WaitingWork.NONE;

@@ -33,7 +33,6 @@ final class BrokerSession {
 
     /** Its message says what has failed, and what to check. */
     static final class BrokerFailure extends RuntimeException {
-        private static final long serialVersionUID = 1;
 
         BrokerFailure(String advice, Throwable cause) {
             super(advice + " (" + Throwables.getRootCause(cause) + ")", cause);

@@ -49,7 +49,7 @@ final class ChannelBridge {
 
     /** Results are published from now on. */
     ChannelBridge(ChannelRoutes routes, Client client, InstantSource clock, Consumer<String> log)
-            throws UsageException, InterruptedException {
+            throws InterruptedException {
         this.routes = routes;
         this.fusion = client;
         this.clock = clock;

@@ -3,7 +3,6 @@ package org.kingcobra.cli.mqtt;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.MoreExecutors;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3ClientBuilder;
 import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3ConnAckException;
 import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3SubAckException;
@@ -66,10 +65,8 @@ public final class MqttBridge implements AutoCloseable {
     private final List<ChannelBridge> channels;
 
     private final Consumer<String> log;
-    private final ExecutorService threads = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-            .setDaemon(true)
-            .setNameFormat("kingcobra-mqtt-%d")
-            .build());
+    private final ExecutorService threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("kingcobra-mqtt-", 0).factory());
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
     private final ReadWriteLock turns = new ReentrantReadWriteLock(/* fair= */ true);
@@ -90,8 +87,7 @@ public final class MqttBridge implements AutoCloseable {
     }
 
     static MqttBridge start(
-            Broker broker, List<ChannelRoutes> routes, Client client, InstantSource clock, Consumer<String> log)
-            throws UsageException {
+            Broker broker, List<ChannelRoutes> routes, Client client, InstantSource clock, Consumer<String> log) {
         List<ChannelBridge> channels = new ArrayList<>();
         try {
             for (ChannelRoutes route : routes) {

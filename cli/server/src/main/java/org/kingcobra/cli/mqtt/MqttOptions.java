@@ -90,7 +90,7 @@ public final class MqttOptions {
          *
          * @throws UsageException if a channel or a sensor is missing, or a channel takes no values
          */
-        MqttBridge start(Client client, InstantSource clock, Consumer<String> log) throws UsageException;
+        MqttBridge start(Client client, InstantSource clock, Consumer<String> log);
     }
 
     /** Whether a broker is named. */

@@ -36,7 +36,7 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.fusion.service.SensorValue;
 
 /** Reads the values in a device's message: a plain number, a field of JSON, or a SenML pack in JSON (RFC 8428). */
-final class PayloadParser {
+record PayloadParser(String sensor, Route route, Instant arrival) {
     static final int BYTES_MAX = 16 << 10;
 
     private static final int LISTED_MAX = 20;
@@ -79,7 +79,6 @@ final class PayloadParser {
 
     /** The device says that it has no usable value. */
     static final class BadStatusException extends IllegalArgumentException {
-        private static final long serialVersionUID = 1;
 
         BadStatusException(String status) {
             super("the device reports the OPC UA status " + SafeText.of(status) + ": check its sensor");
@@ -88,22 +87,11 @@ final class PayloadParser {
 
     /** The sensor has failed, the route is wrong, or the message is about something else. */
     static final class FieldMissingException extends IllegalArgumentException {
-        private static final long serialVersionUID = 1;
 
         FieldMissingException(String field, Set<String> found) {
             super("expected a number under " + field + ": check the device, or set the route's #FIELD to one of "
                     + listed(found) + ". If the topic has other messages too, end its --mqtt-hold with ,mixed");
         }
-    }
-
-    private final String sensor;
-    private final Route route;
-    private final Instant arrival;
-
-    PayloadParser(String sensor, Route route, Instant arrival) {
-        this.sensor = sensor;
-        this.route = route;
-        this.arrival = arrival;
     }
 
     /** At least one value, each with a time. Throws an {@link IllegalArgumentException} with the reason otherwise. */

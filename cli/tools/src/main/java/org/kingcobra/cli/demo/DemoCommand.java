@@ -1,5 +1,7 @@
 package org.kingcobra.cli.demo;
 
+import static org.kingcobra.cli.UsageException.check;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -7,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.Subcommand;
@@ -106,19 +109,19 @@ public final class DemoCommand extends Subcommand {
     private boolean json;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         Optional<String> wantedEngine = Engines.wanted(engine);
-        expect(!local || engine == null, "--local runs no engine: give --local or --engine, not both");
+        check(!local || engine == null, "--local runs no engine: give --local or --engine, not both");
         boolean isAtScale = members != null || corrupt != null || rounds != null;
-        expect(
+        check(
                 !isAtScale || readings == null,
                 "--readings works only in the short story: remove --members, --corrupt and --rounds");
         double share = Objects.requireNonNullElse(disputed, DEFAULT_DISPUTED);
-        expect(share >= 0 && share <= 1, "invalid --disputed: expected 0 to 1, got " + share);
-        expect(disputed == null || !skipsStrategies, "--disputed plays the strategies: remove it or --no-strategies");
+        check(share >= 0 && share <= 1, "invalid --disputed: expected 0 to 1, got " + share);
+        check(disputed == null || !skipsStrategies, "--disputed plays the strategies: remove it or --no-strategies");
         if (html != null) {
             OutputFile.check(html);
-            expect(
+            check(
                     readings == null || !OutputFile.isSame(html, readings),
                     "--html would overwrite --readings: choose another file");
         }
@@ -136,7 +139,7 @@ public final class DemoCommand extends Subcommand {
                     : List.of();
             out().print(
                             json
-                                    ? DemoJson.of(population, report, strategies)
+                                    ? JsonOutput.of(DemoJson.of(population, report, strategies)) + "\n"
                                     : DemoText.of(population, report, strategies));
             out().flush();
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
@@ -145,30 +148,24 @@ public final class DemoCommand extends Subcommand {
         }
     }
 
-    private Population castAtScale() throws UsageException {
+    private Population castAtScale() {
         int size = Objects.requireNonNullElse(members, DEFAULT_MEMBERS);
         double share = Objects.requireNonNullElse(corrupt, DEFAULT_CORRUPT);
         int length = Objects.requireNonNullElse(rounds, DEFAULT_ROUNDS);
         UsageException.checkRange("--members", size, Population.MEMBERS_MIN, Population.MEMBERS_MAX, "");
         long permille = Math.round(1_000 * share);
-        expect(
+        check(
                 share >= 0 && permille <= Population.CORRUPT_PERMILLE_MAX,
                 "invalid --corrupt: expected 0 to 0.333, because fusion tolerates less than a third; got " + share);
         UsageException.checkRange("--rounds", length, 1, ROUNDS_MAX, "");
         return Population.atScale(seed, size, (int) permille, length);
     }
 
-    private MeasuredField measured(ProgressPrinter progress) throws UsageException {
+    private MeasuredField measured(ProgressPrinter progress) {
         if (readings != null) {
             return MeasuredField.read(readings, columns, err()::println, progress);
         }
-        expect(columns.areDefault(), "the options for columns and rows need a file: add --readings FILE");
+        check(columns.areDefault(), "the options for columns and rows need a file: add --readings FILE");
         return MeasuredField.NONE;
-    }
-
-    private static void expect(boolean condition, String message) throws UsageException {
-        if (!condition) {
-            throw new UsageException(message);
-        }
     }
 }

@@ -37,26 +37,17 @@ final class DemoText {
             chapter.lines().forEach(line -> lines.addAll(wrapped(INDENT, line)));
         }
         lines.add("");
-        lines.add(Ascii.toLowerCase(String.format(Locale.ROOT, ROW, HEADINGS.toArray())));
+        lines.add(Ascii.toLowerCase(ROW.formatted(HEADINGS.toArray())));
         report.score()
                 .offenses()
-                .forEach(row ->
-                        lines.add(String.format(Locale.ROOT, ROW, cells(row).toArray())));
+                .forEach(row -> lines.add(ROW.formatted(cells(row).toArray())));
         lines.add(errors(population, report.score()));
         lines.add(report.score().named() + " of " + population.corrupt() + " corrupt members are identified.");
         if (!strategies.isEmpty()) {
             lines.add("");
-            lines.add(String.format(
-                    Locale.ROOT, STRATEGY_ROW, "strategy", "profit", "honest", "gain", "bound", "the attacker"));
-            strategies.forEach(one -> lines.add(String.format(
-                    Locale.ROOT,
-                    STRATEGY_ROW,
-                    one.name(),
-                    one.profit(),
-                    one.honestProfit(),
-                    one.gainOverHonest(),
-                    one.gainMax(),
-                    one.summary())));
+            lines.add(STRATEGY_ROW.formatted("strategy", "profit", "honest", "gain", "bound", "the attacker"));
+            strategies.forEach(one -> lines.add(STRATEGY_ROW.formatted(
+                    one.name(), one.profit(), one.honestProfit(), one.gainOverHonest(), one.gainMax(), one.summary())));
         }
         lines.add("");
         for (InvariantCheck check : report.invariants()) {

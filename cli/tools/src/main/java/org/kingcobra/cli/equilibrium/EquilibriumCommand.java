@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +14,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
@@ -94,7 +96,7 @@ public final class EquilibriumCommand extends Subcommand {
                 description = "the random seed; the same seed generates the same market (default: 1)")
         private long seed;
 
-        NamedMarket draw() throws UsageException {
+        NamedMarket draw() {
             int each = Math.min(size, wants);
             if (each < 1 || (long) size * each > RANDOM_UTILITIES_MAX) {
                 throw new UsageException(
@@ -150,23 +152,17 @@ public final class EquilibriumCommand extends Subcommand {
     private TableOptions tableOptions;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         List<NamedMarket> markets = markets();
         if (json) {
-            List<CaseJson> cases = markets.stream()
-                    .map(market -> caseJson(market, solve(market)))
-                    .toList();
-            out().print(JsonOutput.of(new Json("kingcobra.equilibrium", 1, cases)) + "\n");
+            show(JsonOutput.of(JsonObject.document("kingcobra.equilibrium", 1).withEach("cases", markets, this::json)));
         } else {
-            out().print(markets.stream()
-                    .map(market -> text(market, solve(market)))
-                    .collect(Collectors.joining("\n")));
+            out().print(markets.stream().map(this::text).collect(Collectors.joining("\n")));
         }
-        out().flush();
         return ExitCode.OK;
     }
 
-    private List<NamedMarket> markets() throws UsageException {
+    private List<NamedMarket> markets() {
         if (random != null && input == null) {
             checkNoTableOptions();
             return List.of(random.draw());
@@ -186,13 +182,13 @@ public final class EquilibriumCommand extends Subcommand {
         }
     }
 
-    private void checkNoTableOptions() throws UsageException {
+    private void checkNoTableOptions() {
         if (!buyerColumn.equals("buyer") || !budgetColumn.equals("budget") || !tableOptions.areDefault()) {
             throw new UsageException("--where and the other table options need a table: specify one with --input");
         }
     }
 
-    private List<NamedMarket> readJson(Path path) throws UsageException {
+    private List<NamedMarket> readJson(Path path) {
         checkNoTableOptions();
         Set<String> ignored = new TreeSet<>();
         try (SourceFile file = SourceFile.open(path)) {
@@ -208,35 +204,28 @@ public final class EquilibriumCommand extends Subcommand {
         return exact ? named.market().solveExactly() : named.market().solve();
     }
 
-    private record Json(String schema, int version, List<CaseJson> cases) {}
-
-    private record CaseJson(
-            String name,
-            @Nullable List<String> good_names,
-            @Nullable List<String> buyer_names,
-            List<?> prices,
-            List<?> utilities,
-            double objective,
-            double residual,
-            CertificateJson certificate,
-            List<List<?>> allocation_sparse) {}
-
-    private record CertificateJson(double budget, double clearing, double optimality) {}
-
-    private static CaseJson caseJson(NamedMarket market, Equilibrium<?> result) {
-        boolean hasNames = !market.goods().isEmpty();
+    private JsonObject json(NamedMarket market) {
+        Equilibrium<?> result = solve(market);
         var residuals = result.certificate();
-        return new CaseJson(
-                market.name(),
-                hasNames ? market.goods() : null,
-                hasNames ? market.buyers() : null,
-                numbers(result.prices()),
-                numbers(result.utilities()),
-                result.objective(),
-                residuals.max(),
-                new CertificateJson(residuals.budget(), residuals.clearing(), residuals.optimality()),
-                Lists.transform(
-                        result.allocation(), each -> numbers(List.of(each.buyer(), each.good(), each.quantity()))));
+        JsonObject certificate = new JsonObject()
+                .with("budget", residuals.budget())
+                .with("clearing", residuals.clearing())
+                .with("optimality", residuals.optimality());
+        Optional<NamedMarket> named =
+                Optional.of(market).filter(_ -> !market.goods().isEmpty());
+        return new JsonObject()
+                .with("name", market.name())
+                .withPresent("good_names", named.map(NamedMarket::goods))
+                .withPresent("buyer_names", named.map(NamedMarket::buyers))
+                .with("prices", numbers(result.prices()))
+                .with("utilities", numbers(result.utilities()))
+                .with("objective", result.objective())
+                .with("residual", residuals.max())
+                .with("certificate", certificate)
+                .withEach(
+                        "allocation_sparse",
+                        result.allocation(),
+                        each -> numbers(List.of(each.buyer(), each.good(), each.quantity())));
     }
 
     /** An exact fraction is written as text. */
@@ -244,7 +233,8 @@ public final class EquilibriumCommand extends Subcommand {
         return Lists.transform(numbers, number -> number instanceof Number ? number : number.toString());
     }
 
-    private static String text(NamedMarket market, Equilibrium<?> result) {
+    private String text(NamedMarket market) {
+        Equilibrium<?> result = solve(market);
         int buyers = result.utilities().size();
         int goods = result.prices().size();
         List<String> lines = new ArrayList<>();

@@ -5,15 +5,17 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
@@ -25,6 +27,8 @@ final class MarketFile {
     static final int GOODS_MAX = 1_000_000;
     private static final String DENSE = "utilities_buyer_by_good";
     private static final String SPARSE = "utilities_sparse";
+    private static final Set<String> MARKET_FIELDS = Set.of("goods", "money", "supply", DENSE, SPARSE);
+    private static final JSON READER = JSON.std.with(JSON.Feature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     /** A market with the names of its buyers and goods. The lists are empty where they are only numbered. */
     record NamedMarket(String name, FisherMarket market, List<String> buyers, List<String> goods) {
@@ -41,108 +45,66 @@ final class MarketFile {
         }
     }
 
-    private interface Element<T> {
-        T read() throws IOException;
-    }
-
-    /** The fields of one market, in any order. */
-    private static final class Fields {
-        String name = "market";
-        int goods = -1;
-
-        @Nullable
-        List<BigDecimal> money;
-
-        @Nullable
-        List<BigDecimal> supply;
-
-        @Nullable
-        List<List<BigDecimal>> dense;
-
-        @Nullable
-        List<List<BigDecimal>> sparse;
-    }
-
-    private final JsonParser json;
-    private final Consumer<String> ignored;
-
-    private MarketFile(JsonParser json, Consumer<String> ignored) {
-        this.json = json;
-        this.ignored = ignored;
-    }
+    private MarketFile() {}
 
     /** Reads every market of a file, and passes the names of unknown fields to {@code ignored}. */
-    static List<NamedMarket> read(SourceFile file, Consumer<String> ignored) throws UsageException {
+    static List<NamedMarket> read(SourceFile file, Consumer<String> ignored) {
         try (JsonParser json = new JsonFactory()
                 .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
                 .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
                 .createParser(file.text())) {
-            try {
-                json.nextToken();
-                List<NamedMarket> markets = new MarketFile(json, ignored).markets();
-                checkArgument(json.nextToken() == null, "expected the end of the file after one object");
-                return markets;
-            } catch (IllegalArgumentException | JsonProcessingException e) {
-                String reason =
-                        e instanceof JsonProcessingException syntax ? syntax.getOriginalMessage() : e.getMessage();
-                throw new UsageException(SafeText.line(
-                        file.name() + ", line " + json.currentLocation().getLineNr() + ": " + reason));
-            }
+            Object root = json.nextToken() == null ? null : READER.anyFrom(json);
+            checkArgument(json.nextToken() == null, "expected the end of the file after one object");
+            return markets(root, ignored);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(file.name() + ": " + e.getMessage());
+        } catch (JsonProcessingException e) {
+            String line =
+                    e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
+            throw new UsageException(file.name() + line + ": " + e.getOriginalMessage());
         } catch (IOException e) {
             throw SourceFile.unreadable(file.name(), e);
         }
     }
 
-    private List<NamedMarket> markets() throws IOException {
-        expect(json.hasToken(JsonToken.START_OBJECT), "an object");
-        Fields fields = new Fields();
-        List<NamedMarket> cases = new ArrayList<>();
-        for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
-            json.nextToken();
-            switch (field) {
-                case "cases" -> array(this::markets).forEach(cases::addAll);
-                case "name" -> {
-                    expect(json.hasToken(JsonToken.VALUE_STRING), "a string");
-                    fields.name = json.getText();
-                }
-                case "goods" -> fields.goods = index(number());
-                case "money" -> fields.money = array(this::number);
-                case "supply" -> fields.supply = array(this::number);
-                case DENSE -> fields.dense = array(() -> array(this::number));
-                case SPARSE -> fields.sparse = array(this::triple);
-                default -> {
-                    ignored.accept(field);
-                    json.skipChildren();
-                }
-            }
-        }
+    private static List<NamedMarket> markets(@Nullable Object value, Consumer<String> ignored) {
+        Map<?, ?> fields = as(Map.class, value, "an object");
+        fields.keySet().stream()
+                .map(String::valueOf)
+                .filter(name -> !name.matches("cases|name") && !MARKET_FIELDS.contains(name))
+                .forEach(ignored);
+        List<List<NamedMarket>> cases = array(fields, "cases", each -> markets(each, ignored));
         if (cases.isEmpty()) {
-            return List.of(new NamedMarket(fields.name, market(fields)));
+            String name = fields.containsKey("name") ? as(String.class, fields.get("name"), "a string") : "market";
+            return List.of(new NamedMarket(name, market(fields)));
         }
         checkArgument(
-                fields.goods < 0
-                        && Stream.of(fields.money, fields.supply, fields.dense, fields.sparse)
-                                .allMatch(Objects::isNull),
+                Collections.disjoint(fields.keySet(), MARKET_FIELDS),
                 "expected either cases or the fields of one market, got both");
-        return List.copyOf(cases);
+        return cases.stream().flatMap(List::stream).toList();
     }
 
-    private static FisherMarket market(Fields fields) {
-        List<BigDecimal> money = fields.money;
-        if (money == null || (fields.dense == null) == (fields.sparse == null)) {
-            throw new IllegalArgumentException("expected money, and either " + DENSE + " or " + SPARSE);
-        }
-        List<List<BigDecimal>> rows = fields.dense == null ? List.of() : fields.dense;
-        List<List<BigDecimal>> triples = fields.sparse == null ? List.of() : fields.sparse;
-        List<BigDecimal> supply = fields.supply == null ? List.of() : fields.supply;
+    private static FisherMarket market(Map<?, ?> fields) {
+        checkArgument(
+                fields.containsKey("money") && fields.containsKey(DENSE) != fields.containsKey(SPARSE),
+                "expected money, and either %s or %s",
+                DENSE,
+                SPARSE);
+        List<BigDecimal> money = array(fields, "money", MarketFile::number);
+        List<List<BigDecimal>> rows = array(fields, DENSE, MarketFile::numbers);
+        List<List<BigDecimal>> triples = array(fields, SPARSE, MarketFile::triple);
+        List<BigDecimal> supply = array(fields, "supply", MarketFile::number);
         int mentioned = rows.isEmpty()
                 ? triples.stream().mapToInt(triple -> index(triple.get(1)) + 1).reduce(supply.size(), Math::max)
                 : rows.get(0).size();
-        int goods = fields.goods < 0 ? mentioned : fields.goods;
+        int goods = fields.containsKey("goods") ? index(number(fields.get("goods"))) : mentioned;
         checkArgument(
-                fields.supply == null || supply.size() == goods, "expected %s supplies, got %s", goods, supply.size());
+                !fields.containsKey("supply") || supply.size() == goods,
+                "expected %s supplies, got %s",
+                goods,
+                supply.size());
         checkArgument(
-                fields.dense == null || rows.size() == money.size(),
+                !fields.containsKey(DENSE) || rows.size() == money.size(),
                 "expected %s rows of utilities, got %s",
                 money.size(),
                 rows.size());
@@ -162,24 +124,31 @@ final class MarketFile {
         return market.build();
     }
 
-    private <T> List<T> array(Element<T> element) throws IOException {
-        expect(json.hasToken(JsonToken.START_ARRAY), "an array");
+    /** The elements of a field, if it exists. An error says in which element it is. */
+    private static <T> List<T> array(Map<?, ?> fields, String name, Function<@Nullable Object, T> element) {
+        List<?> values = fields.containsKey(name) ? as(List.class, fields.get(name), "an array as " + name) : List.of();
         List<T> elements = new ArrayList<>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            elements.add(element.read());
+        try {
+            values.forEach(value -> elements.add(element.apply(value)));
+            return elements;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(name + "[" + elements.size() + "]: " + e.getMessage(), e);
         }
-        return elements;
     }
 
-    private List<BigDecimal> triple() throws IOException {
-        List<BigDecimal> triple = array(this::number);
+    private static List<BigDecimal> triple(@Nullable Object value) {
+        List<BigDecimal> triple = numbers(value);
         checkArgument(triple.size() == 3, "expected [buyer, good, utility], got %s numbers", triple.size());
         return triple;
     }
 
-    private BigDecimal number() throws IOException {
-        expect(json.currentToken().isNumeric(), "a number");
-        BigDecimal number = json.getDecimalValue();
+    private static List<BigDecimal> numbers(@Nullable Object value) {
+        List<?> elements = as(List.class, value, "an array");
+        return elements.stream().map(MarketFile::number).toList();
+    }
+
+    private static BigDecimal number(@Nullable Object value) {
+        BigDecimal number = new BigDecimal(as(Number.class, value, "a number").toString());
         return number.signum() == 0 ? BigDecimal.ZERO : number;
     }
 
@@ -194,10 +163,10 @@ final class MarketFile {
         return number.intValue();
     }
 
-    private void expect(boolean found, String what) throws IOException {
-        if (!found) {
-            throw new IllegalArgumentException(
-                    "expected " + what + ", got " + (json.hasCurrentToken() ? SafeText.of(json.getText()) : "nothing"));
+    private static <T> T as(Class<T> type, @Nullable Object value, String what) {
+        if (!type.isInstance(value)) {
+            throw new IllegalArgumentException("expected " + what + ", got " + SafeText.of(String.valueOf(value)));
         }
+        return type.cast(value);
     }
 }

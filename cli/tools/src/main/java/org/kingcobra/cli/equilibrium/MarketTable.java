@@ -2,6 +2,7 @@ package org.kingcobra.cli.equilibrium;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Streams;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.equilibrium.MarketFile.NamedMarket;
@@ -42,7 +44,7 @@ final class MarketTable {
     private final Spellings buyerNames;
     private final Spellings goodNames;
 
-    MarketTable(Table table, String buyerName, String budgetName) throws UsageException {
+    MarketTable(Table table, String buyerName, String budgetName) {
         this.table = table;
         buyerNames = table.spellings();
         goodNames = table.spellings();
@@ -54,7 +56,7 @@ final class MarketTable {
         used.addAll(List.of(buyerColumn, budgetColumn));
         goodColumn.ifPresent(used::add);
         supplyColumn.ifPresent(used::add);
-        utilityColumns = table.namedOthers(used);
+        utilityColumns = table.namedOthers(used, List.of());
         used.addAll(utilityColumns);
         boolean isKnown = goodColumn.isPresent()
                 ? utility.isPresent() && utilityColumns.equals(List.of(utility.get()))
@@ -65,10 +67,12 @@ final class MarketTable {
                             + " or a column for each good; found " + Table.listed(table.header())
                             + ": rename or remove the others");
         }
+        table.checkPoints(Streams.concat(Stream.of(budgetColumn), supplyColumn.stream(), utilityColumns.stream())
+                .toList());
     }
 
     /** How the table is read, in one line. */
-    String description() throws UsageException {
+    String description() {
         return "buyers in " + table.nameOf(buyerColumn)
                 + ", budgets in " + table.nameOf(budgetColumn)
                 + goodColumn
@@ -80,12 +84,12 @@ final class MarketTable {
                         .orElse("") + table.describeIgnored(used);
     }
 
-    NamedMarket read() throws UsageException {
+    NamedMarket read() {
         if (goodColumn.isEmpty()) {
             utilityColumns.forEach(column -> index(goods, table.header().get(column)));
         }
         table.forEachOrRefuse(used, this::take);
-        try {
+        return UsageException.checked(table.name() + ": ", () -> {
             checkArgument(
                     !buyers.isEmpty() && !goods.isEmpty(),
                     "the market is empty: expected at least one buyer and one good");
@@ -94,12 +98,10 @@ final class MarketTable {
             supplies.forEach(market::supply);
             utilities.forEach(one -> market.utility(one.buyer(), one.good(), one.perUnit()));
             return new NamedMarket("market", market.build(), List.copyOf(buyers.keySet()), List.copyOf(goods.keySet()));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(SafeText.line(table.name() + ": " + e.getMessage()));
-        }
+        });
     }
 
-    private void take(TableRow row) throws UsageException {
+    private void take(TableRow row) {
         String name = buyerNames.id(row.cell(buyerColumn), row);
         checkArgument(
                 !TableRow.NO_LABEL.matcher(name).matches(),

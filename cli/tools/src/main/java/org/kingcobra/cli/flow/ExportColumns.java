@@ -10,7 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
 import org.kingcobra.mac.Coin;
@@ -56,7 +55,7 @@ final class ExportColumns {
     }
 
     /** Whether a column has a ledger's payment numbers, which can be as large as Unix times. */
-    boolean hasNumbersIn(Table table, int column) throws UsageException {
+    boolean hasNumbersIn(Table table, int column) {
         return !trace.isEmpty()
                 && trace.get(1) == column
                 && table.firstValue(trace.get(0)).isPresent();

@@ -133,7 +133,7 @@ public final class FlowCommand extends Subcommand {
     private boolean hasDatedHops;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         try {
             checkOptions();
             FlowReport report = analyse();
@@ -148,14 +148,14 @@ public final class FlowCommand extends Subcommand {
             out().print(json ? report.json() : report.text());
             return input.warnings() == 0 && trails.gaps() == 0 ? ExitCode.OK : ExitCode.FOUND_WRONG;
         } catch (IllegalArgumentException e) {
-            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+            throw new UsageException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             warn("cannot write the pictures: " + e);
             return ExitCode.GROUP_FAILED;
         }
     }
 
-    private void checkOptions() throws UsageException, IOException {
+    private void checkOptions() throws IOException {
         checkArgument(
                 hub.isPresent() == rate.isPresent(),
                 "the tax audit is incomplete: give --tax-hub and --tax-rate together");
@@ -179,7 +179,7 @@ public final class FlowCommand extends Subcommand {
         }
     }
 
-    private MoneyFlowGraph<String> read(Optional<FlowWindows<String>> windows) throws UsageException {
+    private MoneyFlowGraph<String> read(Optional<FlowWindows<String>> windows) {
         long first = from.map(FlowCommand::time).orElse(0L);
         long last = until.map(text -> Math.max(0, time(text)) - 1).orElse(Long.MAX_VALUE);
         input.times = from.isPresent() || until.isPresent() || window.isPresent() ? Times.REQUIRED : Times.IGNORED;
@@ -247,7 +247,7 @@ public final class FlowCommand extends Subcommand {
         }
     }
 
-    private FlowReport analyse() throws UsageException {
+    private FlowReport analyse() {
         Optional<FlowWindows<String>> windows = window.map(FlowWindows<String>::new);
         MoneyFlowGraph<String> graph = read(windows);
         if (input.isSample && graph.contains(SampleEconomy.MINT) && graph.contains(SampleEconomy.TAX_OFFICE)) {
@@ -273,7 +273,7 @@ public final class FlowCommand extends Subcommand {
             report.addTrails(trails);
         }
         if (prices.isPresent() || input.isSample) {
-            report.addPrices(prices.isPresent() ? SideTables.prices(prices.get()) : input.prices());
+            report.addPrices(input.prices(prices));
         }
         windows.ifPresent(timed -> report.addWindows(timed.graphs()));
         return report;

@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.math.Rational;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.TextColumns;
 import org.kingcobra.mac.economy.flow.ColoredMoney;
@@ -200,19 +201,13 @@ final class FlowReport {
         add(
                 "Colored money",
                 "Tax on stored money that never reached the hub. Statistics, not proof.",
-                ImmutableMap.of(
-                        "evaded",
-                        exact(audit.evaded()),
-                        "estimate",
-                        exact(audit.estimate().signed()),
-                        "difference",
-                        exact(audit.difference()),
-                        "overpaid",
-                        exact(audit.overpaid()),
-                        "loss offset",
-                        exact(audit.lossOffset()),
-                        "rate",
-                        rate),
+                new JsonObject()
+                        .with("evaded", exact(audit.evaded()))
+                        .with("estimate", exact(audit.estimate().signed()))
+                        .with("difference", exact(audit.difference()))
+                        .with("overpaid", exact(audit.overpaid()))
+                        .with("loss offset", exact(audit.lossOffset()))
+                        .with("rate", rate),
                 "party, base, due, paid, shortfall",
                 audit.assessments().stream()
                         .map(taxed -> List.of(
@@ -234,13 +229,12 @@ final class FlowReport {
         add(
                 "Redistribution",
                 "An optimum of the poverty program. It is a proposal: no coin was moved.",
-                ImmutableMap.of(
-                        "moved",
-                        plan.moved(),
-                        "Gini before",
-                        rounded(LorenzCurve.of(holdings.values()).gini()),
-                        "Gini after",
-                        rounded(after.gini())),
+                new JsonObject()
+                        .with("moved", plan.moved())
+                        .with(
+                                "Gini before",
+                                rounded(LorenzCurve.of(holdings.values()).gini()))
+                        .with("Gini after", rounded(after.gini())),
                 "payer, payee, amount",
                 edges(plan.transfers()));
     }
@@ -325,7 +319,7 @@ final class FlowReport {
     }
 
     String json() {
-        Map<String, Object> json = new LinkedHashMap<>(ImmutableMap.of("schema", "kingcobra.flow", "version", 1));
+        JsonObject json = JsonObject.document("kingcobra.flow", 1);
         for (Section section : sections) {
             Map<String, Object> fields =
                     fields(section.figures().keySet(), section.figures().values());
@@ -336,11 +330,7 @@ final class FlowReport {
     }
 
     private static Map<String, Object> fields(Collection<String> labels, Collection<?> values) {
-        return JsonOutput.row(
-                labels.stream().map(FlowReport::key).toList(),
-                values.stream()
-                        .map(value -> value instanceof List<?> names ? Lists.transform(names, Object::toString) : value)
-                        .toList());
+        return JsonOutput.row(labels.stream().map(FlowReport::key).toList(), List.copyOf(values));
     }
 
     private static String key(String label) {

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.TableOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,7 +67,7 @@ final class PaymentOptions {
                 "the amount %s is negative: swap payer and payee, or leave the row out with --where",
                 value);
         checkArgument(
-                decimals >= 3 || value.scale() != 3 || value.precision() < 4 || value.precision() > 6,
+                decimals >= 3 || table.hasDecimalPoints || !NumberText.mayBeGrouped(value.toString()),
                 "the point in the amount %s may separate thousands: remove such points, or give --decimals 3",
                 value);
         BigDecimal units = value.movePointRight(decimals);

@@ -29,7 +29,7 @@ final class PaymentTable {
         REQUIRED
     }
 
-    PaymentTable(Table table, PaymentOptions options, Times use) throws UsageException {
+    PaymentTable(Table table, PaymentOptions options, Times use) {
         this.table = table;
         this.options = options;
         payer = table.column("--payer-column", options.payer);
@@ -45,12 +45,9 @@ final class PaymentTable {
             throw new UsageException(
                     "the table is an export, whose amounts are in the smallest unit already: remove --decimals");
         }
-        times = time.isPresent()
-                ? Optional.of(
-                        exported.hasNumbersIn(table, time.get())
-                                ? new PaymentTimes(time.get(), /* areDates= */ false)
-                                : PaymentTimes.of(table, time.get()))
-                : Optional.empty();
+        times = time.map(column -> exported.hasNumbersIn(table, column)
+                ? new PaymentTimes(column, /* areDates= */ false)
+                : PaymentTimes.of(table, column));
         used.addAll(List.of(payer, payee, amount));
         time.ifPresent(used::add);
         asset.ifPresent(used::add);
@@ -69,7 +66,7 @@ final class PaymentTable {
     }
 
     /** How the table is read, in one line. */
-    String description() throws UsageException {
+    String description() {
         return "payers in " + table.nameOf(payer) + ", payees in " + table.nameOf(payee) + ", amounts in "
                 + table.nameOf(amount)
                 + asset.map(column -> ", assets in " + table.nameOf(column)).orElse("")
@@ -79,7 +76,7 @@ final class PaymentTable {
     }
 
     /** Passes on each row that moves money. */
-    void read(Consumer<PaymentRow> consumer) throws UsageException {
+    void read(Consumer<PaymentRow> consumer) {
         Spellings parties = table.spellings();
         table.forEachOrRefuse(used, row -> {
             long units = options.units(row.number(amount));

@@ -3,7 +3,6 @@ package org.kingcobra.cli.flow;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.regex.Pattern;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
 
@@ -16,7 +15,7 @@ record PaymentTimes(int column, boolean areDates) {
     /** Too short for Unix seconds, and not a date such as 20260131, in which days are not evenly spaced. */
     private static final Pattern FIRST_STEP = Pattern.compile("(?!(19|20)\\d\\d(0\\d|1[0-2])[0-3]\\d)\\d{1,8}");
 
-    static PaymentTimes of(Table table, int column) throws UsageException {
+    static PaymentTimes of(Table table, int column) {
         return new PaymentTimes(
                 column,
                 table.header().get(column).matches("(?i).*date.*") // A spreadsheet's day numbers are no steps.

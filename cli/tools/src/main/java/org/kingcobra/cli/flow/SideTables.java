@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
@@ -20,7 +21,7 @@ final class SideTables {
     private SideTables() {}
 
     /** The name of each party. */
-    static Map<String, String> names(Path file) throws UsageException {
+    static Map<String, String> names(Path file) {
         Map<String, String> names = new HashMap<>();
         try (Table table = Table.open(file, new TableOptions(), "party", "name")) {
             List<Integer> columns = columns(table, "party", "name");
@@ -33,7 +34,7 @@ final class SideTables {
         return names;
     }
 
-    static List<Exchange<String>> exchanges(Path file) throws UsageException {
+    static List<Exchange<String>> exchanges(Path file) {
         List<Exchange<String>> all = new ArrayList<>();
         try (Table table = Table.open(file, new TableOptions(), "from", "to", "given", "received")) {
             List<Integer> columns = columns(table, "from", "to", "given", "received");
@@ -48,10 +49,13 @@ final class SideTables {
         return all;
     }
 
-    static List<PriceSeries> prices(Path file) throws UsageException {
+    static List<PriceSeries> prices(Path file, boolean hasDecimalPoints) {
         Map<String, TreeMap<Long, PriceSeries.Point>> goods = new LinkedHashMap<>();
-        try (Table table = Table.open(file, new TableOptions(), "good", "period", "price")) {
+        TableOptions options = new TableOptions();
+        options.hasDecimalPoints = hasDecimalPoints;
+        try (Table table = Table.open(file, options, "good", "period", "price")) {
             List<Integer> columns = columns(table, "good", "period", "price");
+            table.checkPoints(columns.subList(2, 3));
             PaymentTimes periods = PaymentTimes.of(table, columns.get(1));
             table.forEachOrRefuse(columns, row -> {
                 double price = row.number(columns.get(2)).doubleValue();
@@ -67,14 +71,11 @@ final class SideTables {
                 .toList();
     }
 
-    private static List<Integer> columns(Table table, String... names) throws UsageException {
-        List<Integer> columns = new ArrayList<>();
-        for (String name : names) {
-            columns.add(table.find(name)
-                    .orElseThrow(() -> new UsageException(
-                            "columns are missing: expected the columns " + Table.listed(List.of(names)) + " in "
-                                    + table.name() + ", found " + Table.listed(table.header()))));
-        }
-        return columns;
+    private static List<Integer> columns(Table table, String... names) {
+        String missing = "columns are missing: expected the columns " + Table.listed(List.of(names)) + " in "
+                + table.name() + ", found " + Table.listed(table.header());
+        return Stream.of(names)
+                .map(name -> table.find(name).orElseThrow(() -> new UsageException(missing)))
+                .toList();
     }
 }

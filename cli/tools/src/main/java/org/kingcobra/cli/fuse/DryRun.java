@@ -1,7 +1,7 @@
 package org.kingcobra.cli.fuse;
 
 import java.util.Optional;
-import org.kingcobra.cli.UsageException;
+import java.util.function.Consumer;
 import org.kingcobra.cli.fuse.RoundReader.Rules;
 import org.kingcobra.fusion.FusionParameters;
 
@@ -19,7 +19,7 @@ record DryRun(
      * The shortest common interval in which enough sensors nearly always report. It is empty if the file's labels
      * already align the sensors, or if no interval does.
      */
-    Optional<String> interval(FuseAdvice byLabel) throws UsageException {
+    Optional<String> interval(FuseAdvice byLabel) {
         if (file.times().isEmpty() || rules.isByInterval() || !byLabel.areSensorsApart()) {
             return Optional.empty();
         }
@@ -35,14 +35,14 @@ record DryRun(
     }
 
     /** The advice on the half-width for rounds of this length, or else for the current options. */
-    HalfWidthAdvice widths(Optional<String> interval) throws UsageException {
+    HalfWidthAdvice widths(Optional<String> interval) {
         RoundSample sample = new RoundSample(parameters, profile.resolution());
-        read(interval.flatMap(ReadingOptions::spanNanos).map(this::by).orElse(rules), sample);
+        read(interval.flatMap(ReadingOptions::spanNanos).map(this::by).orElse(rules), sample::round);
         return new HalfWidthAdvice(sample);
     }
 
     /** The statistics of the rounds under the current options. */
-    FuseAdvice advice() throws UsageException {
+    FuseAdvice advice() {
         return advice(rules);
     }
 
@@ -50,13 +50,13 @@ record DryRun(
         return new Rules(nanos, 0, rules.repeated());
     }
 
-    private FuseAdvice advice(Rules tried) throws UsageException {
+    private FuseAdvice advice(Rules tried) {
         FuseAdvice advice = new FuseAdvice(parameters);
-        read(tried, advice);
+        read(tried, advice::round);
         return advice;
     }
 
-    private void read(Rules tried, RoundReader.Sink sink) throws UsageException {
+    private void read(Rules tried, Consumer<RoundReadings> sink) {
         new RoundReader(file, profile, tried, parameters.tau())
                 .rounds(roster, note -> {})
                 .forEach(sink);

@@ -11,7 +11,7 @@ public final class Engines {
     private Engines() {}
 
     /** The engine that {@code --engine} names, or empty without that option. It is checked before anything starts. */
-    public static Optional<String> wanted(@Nullable String name) throws UsageException {
+    public static Optional<String> wanted(@Nullable String name) {
         if (name != null && !Replicas.engines().contains(name)) {
             throw new UsageException("unknown --engine: expected one of " + String.join(", ", Replicas.engines())
                     + "; got " + SafeText.of(name));

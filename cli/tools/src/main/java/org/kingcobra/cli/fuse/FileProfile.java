@@ -83,7 +83,7 @@ final class FileProfile implements ReadingsFile.Sink {
     }
 
     /** Reads the whole file once; each malformed line is reported as {@code FILE:LINE: expected ...}, up to a limit. */
-    static FileProfile of(ReadingsFile file, Consumer<String> report) throws UsageException {
+    static FileProfile of(ReadingsFile file, Consumer<String> report) {
         FileProfile profile = new FileProfile(file, report);
         file.forEach(profile);
         if (profile.malformed > REPORTED_MAX) {
@@ -93,9 +93,8 @@ final class FileProfile implements ReadingsFile.Sink {
             report.accept(file.name() + ": malformed readings count as missing; see --missing, the options for columns,"
                     + " and docs/how-to/fuse-sensors.md#input-tables");
         }
-        if (profile.silent().size() == profile.sensors.size()) {
-            throw new UsageException("there is no reading in " + file.name());
-        }
+        UsageException.check(
+                profile.silent().size() != profile.sensors.size(), "there is no reading in " + file.name());
         return profile;
     }
 

@@ -6,7 +6,7 @@ import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 
 /** Counts the outcomes of rounds, and explains why some do not fuse. Memory does not grow with the rounds. */
-final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
+final class FuseAdvice {
     private final FusionParameters parameters;
 
     private long rounds;
@@ -22,8 +22,7 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
         this.parameters = parameters;
     }
 
-    @Override
-    public void round(RoundReadings round) {
+    void round(RoundReadings round) {
         rounds++;
         isRosterChanging |= round.sensors().size() < parameters.sensors();
         if (!round.isLabelUnique()) {
@@ -34,8 +33,7 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
                 round.reporting().size() >= round.parameters(parameters.tau()).needed() ? 1 : 0;
     }
 
-    @Override
-    public void row(FusedRow row) {
+    void row(FusedRow row) {
         fused += row.fused().isPresent() ? 1 : 0;
         if (row.result().isPresent() && row.result().get() instanceof NoQuorum noQuorum) {
             withoutQuorum++;

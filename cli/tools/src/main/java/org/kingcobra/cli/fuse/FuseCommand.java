@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
@@ -87,10 +88,8 @@ public final class FuseCommand extends Subcommand {
     private ReadingOptions options;
 
     @Override
-    public Integer call() throws UsageException {
-        if (tau != null && tau < 0) {
-            throw new UsageException("invalid --tau: expected at least 0, got " + tau);
-        }
+    public Integer call() {
+        UsageException.checkAtLeast("--tau", tau == null ? 0 : tau, 0);
         if (local && engine != null) {
             throw new UsageException("--local starts no group: remove --engine");
         }
@@ -110,7 +109,7 @@ public final class FuseCommand extends Subcommand {
         }
     }
 
-    private FusionParameters parameters(FileProfile profile, int faulty) throws UsageException {
+    private FusionParameters parameters(FileProfile profile, int faulty) {
         int sensors = profile.sensors().size();
         if (FusionParameters.check(sensors, faulty) != FusionParameters.Status.LEGAL) {
             throw new UsageException("--tau is too large: expected 2*tau < N, got tau " + faulty + " and N " + sensors
@@ -119,13 +118,13 @@ public final class FuseCommand extends Subcommand {
         return new FusionParameters(sensors, faulty);
     }
 
-    private int fuse(ReadingsFile file, FileProfile profile, FusionParameters parameters, Optional<String> wantedEngine)
-            throws UsageException {
+    private int fuse(
+            ReadingsFile file, FileProfile profile, FusionParameters parameters, Optional<String> wantedEngine) {
         FuseAdvice advice = new FuseAdvice(parameters);
         RoundSample sample = new RoundSample(parameters, profile.resolution());
         FaultSummary faults = new FaultSummary(parameters.tau(), profile.sensors());
         FusedRowPrinter printer = new FusedRowPrinter(out(), json);
-        FusedRow.Sink rows = row -> {
+        Consumer<FusedRow> rows = row -> {
             printer.row(row);
             advice.row(row);
             faults.row(row);
@@ -136,7 +135,7 @@ public final class FuseCommand extends Subcommand {
             advice.round(round);
             sample.round(round);
             faults.round(round);
-            fusion.round(round);
+            fusion.accept(round);
         });
         GroupFusion.Task task = new GroupFusion.Task(parameters, estimator, profile.sensors(), rows);
         if (local) {
@@ -177,7 +176,7 @@ public final class FuseCommand extends Subcommand {
     }
 
     /** The error for missing options, with values that fit the file. */
-    private String missingOptions(ReadingsFile file, FileProfile profile) throws UsageException {
+    private String missingOptions(ReadingsFile file, FileProfile profile) {
         int sensors = profile.sensors().size();
         int defaultTau = sensors > 3 ? (sensors - 1) / 3 : (sensors - 1) / 2;
         FusionParameters parameters = parameters(profile, tau == null ? defaultTau : tau);
@@ -202,15 +201,15 @@ public final class FuseCommand extends Subcommand {
     }
 
     /** Fuses a file's rounds in this process, without a group. */
-    private static void fuseLocally(GroupFusion.Task task, RoundReader.Rounds rounds) throws UsageException {
+    private static void fuseLocally(GroupFusion.Task task, RoundReader.Rounds rounds) {
         FusionWorkspace scratch = new FusionWorkspace(task.parameters().sensors());
         rounds.forEach(round -> {
             if (round.isLabelUnique()) {
                 FusionParameters present = round.parameters(task.parameters().tau());
                 FusionResult result = BrooksIyengar.fuse(present, round.reports(), task.estimator(), scratch);
-                task.rows().row(FusedRow.of(round, task.sensors(), result));
+                task.rows().accept(FusedRow.of(round, task.sensors(), result));
             } else {
-                task.rows().row(FusedRow.notUnique(round));
+                task.rows().accept(FusedRow.notUnique(round));
             }
         });
     }

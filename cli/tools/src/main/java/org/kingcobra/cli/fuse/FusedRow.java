@@ -17,11 +17,6 @@ record FusedRow(String round, Optional<FusionResult> result, UnitScale scale, Li
     /** The outcome of a round that was not fused because its label stands for more than one. */
     static final String LABEL_NOT_UNIQUE = "LABEL_NOT_UNIQUE";
 
-    /** Receives rows in the order of their rounds. */
-    interface Sink {
-        void row(FusedRow row);
-    }
-
     /** @param sensors the ids of all sensors by index */
     static FusedRow of(RoundReadings round, List<String> sensors, FusionResult result) {
         List<String> ids = round.ids(sensors);

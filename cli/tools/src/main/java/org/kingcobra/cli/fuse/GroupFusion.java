@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -45,7 +46,7 @@ import org.kingcobra.fusion.service.Reading;
  * Fuses a file's rounds through the replicated service on a group of four: every sensor is an identity of its own that signs its
  * own readings.
  */
-final class GroupFusion implements RoundReader.Sink {
+final class GroupFusion {
     private static final int REPLICAS = 4;
 
     /** No leader fails here, so a slow machine must not be mistaken for one that did. */
@@ -90,10 +91,10 @@ final class GroupFusion implements RoundReader.Sink {
     }
 
     /** The rounds to fuse, the parameters, and the receiver of the results. */
-    record Task(FusionParameters parameters, Estimator estimator, List<String> sensors, FusedRow.Sink rows) {}
+    record Task(FusionParameters parameters, Estimator estimator, List<String> sensors, Consumer<FusedRow> rows) {}
 
     /** Fuses all rounds on the library's own engine, unless another is named. */
-    static void fuse(Task task, Optional<String> engine, RoundReader.Rounds rounds) throws UsageException {
+    static void fuse(Task task, Optional<String> engine, RoundReader.Rounds rounds) {
         int sensors = task.sensors().size();
         if (sensors > FusionService.SENSORS_PER_CHANNEL_MAX) {
             throw new UsageException("too many sensors: expected at most " + FusionService.SENSORS_PER_CHANNEL_MAX
@@ -105,13 +106,12 @@ final class GroupFusion implements RoundReader.Sink {
         GroupOptions options = engine.map(patient::withEngine).orElse(patient);
         try (ReplicaGroup group = Replicas.embedded(REPLICAS, options, FusionService.MOUNT)) {
             GroupFusion fusion = new GroupFusion(group, task);
-            rounds.forEach(fusion);
+            rounds.forEach(fusion::round);
             fusion.fuseWaiting();
         }
     }
 
-    @Override
-    public void round(RoundReadings round) {
+    void round(RoundReadings round) {
         if (!round.sensors().equals(roster)) {
             fuseWaiting();
             roster = round.sensors();
@@ -129,7 +129,7 @@ final class GroupFusion implements RoundReader.Sink {
                 waiting.stream().filter(RoundReadings::isLabelUnique).toList();
         Iterator<ClosedRound> results = unique.isEmpty() ? Collections.emptyIterator() : fuse(unique);
         for (RoundReadings round : waiting) {
-            task.rows().row(round.isLabelUnique() ? row(round, results.next()) : FusedRow.notUnique(round));
+            task.rows().accept(round.isLabelUnique() ? row(round, results.next()) : FusedRow.notUnique(round));
         }
         waiting.clear();
     }

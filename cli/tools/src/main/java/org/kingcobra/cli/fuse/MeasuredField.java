@@ -1,11 +1,13 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Lists;
 import java.math.RoundingMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
@@ -24,13 +26,10 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
 
     /** Reads the first rounds of a file, in millionths. */
     public static MeasuredField read(
-            Path input, ReadingOptions options, Consumer<String> report, ProgressPrinter progress)
-            throws UsageException {
+            Path input, ReadingOptions options, Consumer<String> report, ProgressPrinter progress) {
         try (Table table = options.open(input, progress)) {
             ReadingsFile file = new ReadingsFile(table, options.wanted());
-            if (file.lacksHalfWidth()) {
-                throw new UsageException("the file has values and no intervals: add --half-width");
-            }
+            UsageException.check(!file.lacksHalfWidth(), "the file has values and no intervals: add --half-width");
             FileProfile profile = FileProfile.of(file, report);
             List<RoundReadings> first = new ArrayList<>();
             new RoundReader(file, profile, options.rules(), 0, ends -> UnitScale.MICROS).forEach(round -> {
@@ -44,22 +43,16 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
         }
     }
 
-    private static SensorField field(Path input, List<String> sensors, List<RoundReadings> rounds)
-            throws UsageException {
+    private static SensorField field(Path input, List<String> sensors, List<RoundReadings> rounds) {
         expect(
                 sensors.size() >= SensorField.SENSORS_MIN && sensors.size() <= FusionService.SENSORS_PER_CHANNEL_MAX,
                 SensorField.SENSORS_MIN + " to " + FusionService.SENSORS_PER_CHANNEL_MAX + " sensors",
                 sensors.size(),
                 input);
         expect(rounds.size() == SensorField.ROUNDS, "at least " + SensorField.ROUNDS + " rounds", rounds.size(), input);
-        List<List<Optional<Interval>>> truth = new ArrayList<>();
-        for (int sensor = 0; sensor < sensors.size(); sensor++) {
-            List<Optional<Interval>> ofSensor = new ArrayList<>();
-            for (RoundReadings round : rounds) {
-                ofSensor.add(single(round, sensor, sensors.get(sensor)));
-            }
-            truth.add(ofSensor);
-        }
+        List<List<Optional<Interval>>> truth = IntStream.range(0, sensors.size())
+                .mapToObj(sensor -> Lists.transform(rounds, round -> single(round, sensor, sensors.get(sensor))))
+                .toList();
         SensorField field = SensorField.measured(
                 sensors, rounds.stream().map(RoundReadings::label).toList(), truth);
         expect(
@@ -72,7 +65,7 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
     }
 
     /** The faulty sensor is chosen at random, so the file itself must not contain an equivocation. */
-    private static Optional<Interval> single(RoundReadings round, int sensor, String id) throws UsageException {
+    private static Optional<Interval> single(RoundReadings round, int sensor, String id) {
         List<Interval> given = round.given().get(sensor);
         if (given.size() > 1) {
             throw new UsageException("expected one reading of each sensor and round as the truth, got " + given.size()
@@ -81,7 +74,7 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
         Optional<Interval> truth = given.stream().findFirst();
         if (truth.filter(MeasuredField::isTooFar).isPresent()) {
             throw new UsageException("expected readings within "
-                    + UnitScale.MICROS.format(SensorField.REACH_MAX, RoundingMode.FLOOR)
+                    + UnitScale.MICROS.decimal(SensorField.REACH_MAX, RoundingMode.FLOOR)
                     + " of zero, which leaves a margin for false readings; sensor " + id + " is beyond in round "
                     + round.label());
         }
@@ -92,9 +85,7 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
         return truth.lo() < -SensorField.REACH_MAX || truth.hi() > SensorField.REACH_MAX;
     }
 
-    private static void expect(boolean condition, String expected, int got, Path file) throws UsageException {
-        if (!condition) {
-            throw new UsageException("expected " + expected + ", got " + got + " in " + file);
-        }
+    private static void expect(boolean condition, String expected, int got, Path file) {
+        UsageException.check(condition, "expected " + expected + ", got " + got + " in " + file);
     }
 }

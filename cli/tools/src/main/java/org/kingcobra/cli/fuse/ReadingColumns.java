@@ -1,5 +1,6 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ record ReadingColumns(int round, boolean areTimes, Optional<Integer> sensor, Lis
     record Names(Optional<String> round, Optional<String> time, Optional<String> sensor, List<String> values) {}
 
     /** Finds the columns by the user's names, or else by the default names. */
-    static ReadingColumns of(Table table, Names names) throws UsageException {
+    static ReadingColumns of(Table table, Names names, List<String> missing) {
         if (names.round().isPresent() && names.time().isPresent()) {
             throw new UsageException("two columns would define the rounds: give --round-column or --time-column");
         }
@@ -32,35 +33,31 @@ record ReadingColumns(int round, boolean areTimes, Optional<Integer> sensor, Lis
         String option = "--round-column or --time-column";
         int round =
                 label.isPresent() ? table.column(option, label.get()) : table.column(option, "round", "time", "date");
-        List<Integer> values = new ArrayList<>();
-        for (String name : names.values()) {
-            values.add(table.column("--value-column", name));
-        }
+        List<Integer> values =
+                new ArrayList<>(Lists.transform(names.values(), name -> table.column("--value-column", name)));
         if (values.isEmpty()
                 && names.sensor().isEmpty()
                 && table.find("sensor", "value", "lo", "hi").isEmpty()) {
-            values.addAll(table.namedOthers(List.of(round)));
+            values.addAll(table.namedOthers(List.of(round), missing));
             values.removeIf(column -> table.header().get(column).matches("(?i)round|time|date"));
         }
         if (values.size() > 1) {
-            if (names.sensor().isPresent()) {
-                throw new UsageException("--sensor-column allows one column of values: give --value-column once");
-            }
+            UsageException.check(
+                    names.sensor().isEmpty(), "--sensor-column allows one column of values: give --value-column once");
             return new ReadingColumns(round, areTimes, Optional.empty(), values, false);
         }
         int sensor = table.column("--sensor-column", names.sensor().orElse("sensor"));
-        List<Integer> read = values.isEmpty() ? defaultValues(table, List.of(round, sensor)) : values;
+        List<Integer> read = values.isEmpty() ? defaultValues(table, List.of(round, sensor), missing) : values;
         return new ReadingColumns(round, areTimes, Optional.of(sensor), read, read.size() == 2);
     }
 
     /** The ends of an interval, the only column that is left, or the column {@code value}. */
-    private static List<Integer> defaultValues(Table table, List<Integer> used) throws UsageException {
+    private static List<Integer> defaultValues(Table table, List<Integer> used, List<String> missing) {
         if (table.find("lo", "hi").isPresent()) {
             return List.of(table.column("--value-column", "lo"), table.column("--value-column", "hi"));
         }
-        return table.columns().count() == used.size() + 1 && table.others(used).size() == 1
-                ? table.namedOthers(used)
-                : List.of(table.column("--value-column", "value"));
+        List<Integer> left = table.columns().count() == used.size() + 1 ? table.namedOthers(used, missing) : List.of();
+        return left.size() == 1 ? left : List.of(table.column("--value-column", "value"));
     }
 
     List<Integer> all() {
@@ -69,7 +66,7 @@ record ReadingColumns(int round, boolean areTimes, Optional<Integer> sensor, Lis
     }
 
     /** Describes the columns for the user. */
-    String description(Table table) throws UsageException {
+    String description(Table table) {
         return (areTimes ? "times in " : "rounds in ")
                 + table.nameOf(round)
                 + sensor.map(column -> ", sensors in " + table.nameOf(column)).orElse(", a sensor in each of")

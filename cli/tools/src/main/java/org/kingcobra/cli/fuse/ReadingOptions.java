@@ -16,7 +16,9 @@ import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
 import org.kingcobra.fusion.HalfWidth;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that interpret a file of readings. They are the same for every subcommand that reads one. */
 public final class ReadingOptions {
@@ -90,8 +92,11 @@ public final class ReadingOptions {
     @Mixin
     private TableOptions table;
 
+    @Spec
+    private CommandSpec spec;
+
     /** Opens the file with these options. */
-    Table open(Path input, ProgressPrinter progress) throws UsageException {
+    Table open(Path input, ProgressPrinter progress) {
         Stream<String> names = Streams.concat(
                 roundColumn.stream(),
                 timeColumn.stream(),
@@ -103,7 +108,7 @@ public final class ReadingOptions {
         return opened;
     }
 
-    ReadingsFile.Wanted wanted() throws UsageException {
+    ReadingsFile.Wanted wanted() {
         return new ReadingsFile.Wanted(
                 new ReadingColumns.Names(roundColumn, timeColumn, sensorColumn, valueColumns),
                 UsageException.checked(
@@ -114,19 +119,11 @@ public final class ReadingOptions {
 
     /** Whether none of them is given. */
     public boolean areDefault() {
-        return halfWidth == null
-                && every == null
-                && hold == null
-                && repeated == null
-                && roundColumn.isEmpty()
-                && timeColumn.isEmpty()
-                && sensorColumn.isEmpty()
-                && valueColumns.isEmpty()
-                && missing.isEmpty()
-                && table.areDefault();
+        return spec.options().stream()
+                .allMatch(option -> option.originalStringValues().isEmpty());
     }
 
-    RoundReader.Rules rules() throws UsageException {
+    RoundReader.Rules rules() {
         if (hold != null && every == null) {
             throw new UsageException("--hold needs rounds of a fixed length: add --every");
         }
@@ -139,7 +136,7 @@ public final class ReadingOptions {
                 Optional.ofNullable(repeated));
     }
 
-    private static long nanos(String option, String text) throws UsageException {
+    private static long nanos(String option, String text) {
         return spanNanos(text)
                 .orElseThrow(() -> new UsageException("invalid time: expected " + option
                         + " as a time such as 30s, 5m, 1h or 1d, got " + SafeText.of(text)));

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.NumberText;
@@ -83,27 +84,27 @@ final class ReadingsFile {
     /** Receives the contents of a file in their order. */
     interface Sink {
         /** One reading. It has no ends if the sensor measured nothing or the value is unreadable. */
-        void reading(Label round, String sensor, Optional<Ends> ends) throws UsageException;
+        void reading(Label round, String sensor, Optional<Ends> ends);
 
         default void malformed(long line, String expected) {}
     }
 
-    ReadingsFile(Table table, Wanted wanted) throws UsageException {
+    ReadingsFile(Table table, Wanted wanted) {
         this.table = table;
         this.wanted = wanted;
-        columns = ReadingColumns.of(table, wanted.columns());
+        columns = ReadingColumns.of(table, wanted.columns(), wanted.missing());
+        table.checkPoints(columns.values());
         table.checkUniform("unit", columns.all());
         halfWidth = wanted.halfWidth();
         times = columns.areTimes() ? Optional.of(firstTime(table, columns.round())) : Optional.empty();
         missingNumbers = wanted.missing().stream()
                 .flatMap(code -> NumberText.parse(code).stream())
                 .toList();
-        if (columns.areEnds() && halfWidth.isPresent()) {
-            throw new UsageException("the file has the columns lo and hi: remove --half-width");
-        }
+        UsageException.check(
+                !columns.areEnds() || halfWidth.isEmpty(), "the file has the columns lo and hi: remove --half-width");
     }
 
-    private static TimeText firstTime(Table table, int column) throws UsageException {
+    private static TimeText firstTime(Table table, int column) {
         String first = table.firstValue(column).orElse("");
         Optional<TimeText> time = TimeText.parse(first);
         if (first.isEmpty()) {
@@ -132,7 +133,7 @@ final class ReadingsFile {
     }
 
     /** Describes in one line how the file is read. */
-    String description() throws UsageException {
+    String description() {
         return columns.description(table);
     }
 
@@ -164,12 +165,12 @@ final class ReadingsFile {
     }
 
     /** Reads the whole file. */
-    void forEach(Sink sink) throws UsageException {
+    void forEach(Sink sink) {
         table.forEach(columns.all(), new Pass(sink));
     }
 
     /** One pass through the file. */
-    private final class Pass implements Table.RowSink {
+    private final class Pass implements Consumer<TableRow> {
         private final Sink sink;
         private final Spellings sensors = table.spellings();
         private final List<Optional<BigDecimal>> measured = new ArrayList<>();
@@ -180,7 +181,7 @@ final class ReadingsFile {
         }
 
         @Override
-        public void row(TableRow row) throws UsageException {
+        public void accept(TableRow row) {
             Optional<Label> label = label(row.cell(columns.round()));
             Optional<String> wrong = read(row);
             if (label.isEmpty() || wrong.isPresent()) {
@@ -251,7 +252,7 @@ final class ReadingsFile {
         }
 
         /** Passes on every reading of the line. A malformed reading counts as missing. */
-        private void handOn(Label label, TableRow row) throws UsageException {
+        private void handOn(Label label, TableRow row) {
             if (columns.sensor().isPresent()) {
                 String sensor = row.cell(columns.sensor().get());
                 if (!sensor.isEmpty() && SafeText.isHarmless(sensor)) {

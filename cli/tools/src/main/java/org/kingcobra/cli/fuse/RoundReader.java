@@ -48,14 +48,9 @@ final class RoundReader {
         }
     }
 
-    /** Receives rounds. */
-    interface Sink {
-        void round(RoundReadings round) throws UsageException;
-    }
-
     /** Passes rounds on, each once. */
     interface Rounds {
-        void forEach(Sink sink) throws UsageException;
+        void forEach(Consumer<RoundReadings> sink);
     }
 
     private final ReadingsFile file;
@@ -80,7 +75,7 @@ final class RoundReader {
     }
 
     /** Passes on every round: in the order of the file if it has one, else of time, else of first appearance. */
-    void forEach(Sink sink) throws UsageException {
+    void forEach(Consumer<RoundReadings> sink) {
         if (rules.isByInterval() && file.times().isEmpty()) {
             throw new UsageException(
                     "--every needs times, but there are only rounds in " + file.roundName() + ": give --time-column");
@@ -106,13 +101,13 @@ final class RoundReader {
      *
      * @param notes receives a note for the user if sensors come and go
      */
-    Rounds rounds(Optional<SensorRoster.Kind> choice, Consumer<String> notes) throws UsageException {
+    Rounds rounds(Optional<SensorRoster.Kind> choice, Consumer<String> notes) {
         boolean mayChange = !isInOrder() || profile.absentAtAnEnd() > tau;
         if (!choice.map(kind -> kind == SensorRoster.Kind.CHANGING).orElse(mayChange)) {
             return this::forEach;
         }
         SensorRoster roster = new SensorRoster(sensors.size(), tau);
-        forEach(roster);
+        forEach(roster::round);
         if (choice.isEmpty()) {
             long lost = roster.roundsLostIfFixed();
             String finding = "sensors come and go: in " + lost + " of " + roster.rounds()
@@ -127,7 +122,7 @@ final class RoundReader {
         }
         return sink -> {
             long[] number = {0};
-            forEach(round -> sink.round(round.among(roster.at(number[0]++))));
+            forEach(round -> sink.accept(round.among(roster.at(number[0]++))));
         };
     }
 
@@ -164,7 +159,7 @@ final class RoundReader {
         return file.times().orElseThrow();
     }
 
-    private int index(String sensor) throws UsageException {
+    private int index(String sensor) {
         Integer index = sensors.get(sensor);
         if (index == null) {
             throw new UsageException("the file " + file.name() + " changed while it was read: run again on a copy");
@@ -172,7 +167,7 @@ final class RoundReader {
         return index;
     }
 
-    private StoredReadings store() throws UsageException {
+    private StoredReadings store() {
         long bytesMax = Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
         if (!StoredReadings.fit(profile.readings(), bytesMax)) {
             throw tooLarge();
@@ -194,13 +189,13 @@ final class RoundReader {
 
     /** Turns readings that come round by round into rounds. */
     private final class Grouping implements StoredReadings.Sink {
-        private final Sink sink;
+        private final Consumer<RoundReadings> sink;
         private final boolean isNumbered;
         private final RangeSet<Long> hoursTwice;
         private final RoundBuffer open;
         private Optional<Label> current = Optional.empty();
 
-        Grouping(Sink sink, boolean isNumbered, RangeSet<Long> hoursTwice) {
+        Grouping(Consumer<RoundReadings> sink, boolean isNumbered, RangeSet<Long> hoursTwice) {
             this.sink = sink;
             this.isNumbered = isNumbered;
             this.hoursTwice = hoursTwice;
@@ -213,7 +208,7 @@ final class RoundReader {
         }
 
         @Override
-        public void reading(Label round, int sensor, Optional<Ends> reading, long nanos) throws UsageException {
+        public void reading(Label round, int sensor, Optional<Ends> reading, long nanos) {
             if (current.isEmpty() || !current.get().key().equals(round.key())) {
                 finish();
                 current = Optional.of(round);
@@ -226,7 +221,7 @@ final class RoundReader {
         }
 
         /** Ends the round that is open, if there is one. */
-        void finish() throws UsageException {
+        void finish() {
             if (current.isEmpty()) {
                 return;
             }
@@ -237,21 +232,12 @@ final class RoundReader {
                         && (open.isMomentTwice()
                                 || hoursTwice.intersects(Range.closedOpen(start, start + rules.everyNanos())));
                 RoundReadings round = open.close(times().format(start), start, true);
-                sink.round(
-                        isTwice
-                                ? new RoundReadings(
-                                        round.label(),
-                                        round.sensors(),
-                                        round.given(),
-                                        round.scale(),
-                                        round.held(),
-                                        false)
-                                : round);
+                sink.accept(isTwice ? round.notUnique() : round);
             } else {
                 boolean isNumber = label.nanos().isEmpty()
                         && NUMBERED.matcher(label.text()).matches()
                         && !DATE.matcher(label.text()).matches();
-                sink.round(open.close(label.text(), start, isNumbered && isNumber));
+                sink.accept(open.close(label.text(), start, isNumbered && isNumber));
             }
         }
     }

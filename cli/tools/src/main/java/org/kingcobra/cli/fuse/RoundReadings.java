@@ -29,6 +29,10 @@ record RoundReadings(
         return new RoundReadings(label, roster, roster.stream().map(given::get).toList(), scale, held, isLabelUnique);
     }
 
+    RoundReadings notUnique() {
+        return new RoundReadings(label, sensors, given, scale, held, false);
+    }
+
     FusionParameters parameters(int tau) {
         return new FusionParameters(sensors.size(), tau);
     }

@@ -20,46 +20,24 @@ import org.kingcobra.fusion.Interval;
  * The rounds of a file that have enough readings to fuse. Of a long file it keeps a uniform random sample (reservoir
  * sampling), so memory does not grow with the rounds.
  */
-final class RoundSample implements RoundReader.Sink {
+final class RoundSample {
     /** A round takes about 100 bytes. A sensor that misses at the rate that an alarm assumes still misses in 54 of these. */
     private static final int ROUNDS_MAX = 20_000;
 
     /** With many sensors, this limits the sample instead. A reading takes eight bytes. */
     private static final int READINGS_MAX = 1_000_000;
 
-    /** The readings of one round in ascending order, in units of the file's resolution. */
-    static final class Round {
-        private final float median;
-        private final float halfWidth;
-        private final int spare;
-        private final int[] sensors;
-
-        /** Each reading minus the median. Unlike the readings, these differences are precise enough as floats. */
-        private final float[] offsets;
-
-        private Round(float median, float halfWidth, int spare, int[] sensors, float[] offsets) {
-            this.median = median;
-            this.halfWidth = halfWidth;
-            this.spare = spare;
-            this.sensors = sensors;
-            this.offsets = offsets;
-        }
-
-        /** The median reading, which is the lower one if two are in the middle. */
-        float median() {
-            return median;
-        }
-
-        /** The half-width that the median reading has in the file. */
-        float halfWidth() {
-            return halfWidth;
-        }
-
-        /** How many readings may disagree with the rest. */
-        int spare() {
-            return spare;
-        }
-
+    /**
+     * The readings of one round in ascending order, in units of the file's resolution.
+     *
+     * @param median the median reading, which is the lower one if two are in the middle
+     * @param halfWidth the half-width that the median reading has in the file
+     * @param spare how many readings may disagree with the rest
+     * @param offsets each reading minus the median. Unlike the readings, these differences are precise enough as floats
+     */
+    @SuppressWarnings(
+            "ArrayRecordComponent") // A sample holds a million readings, and no round is compared with another.
+    record Round(float median, float halfWidth, int spare, int[] sensors, float[] offsets) {
         int size() {
             return sensors.length;
         }
@@ -102,8 +80,7 @@ final class RoundSample implements RoundReader.Sink {
         capacity = Math.max(1, Math.min(ROUNDS_MAX, READINGS_MAX / parameters.sensors()));
     }
 
-    @Override
-    public void round(RoundReadings round) {
+    void round(RoundReadings round) {
         List<Integer> reporting = round.reporting();
         if (!round.isLabelUnique() || reporting.size() < round.parameters(tau).needed()) {
             return;

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
  * Tracks which sensors are in service in each round: those between their first and their last reading. A sensor in
  * service without a reading is silent and counts against tau. One out of service does not count at all.
  */
-final class SensorRoster implements RoundReader.Sink {
+final class SensorRoster {
     /** Whether sensors count in every round, or only while they are in service. */
     enum Kind {
         FIXED,
@@ -28,8 +28,7 @@ final class SensorRoster implements RoundReader.Sink {
     }
 
     /** Learns from the next round, which lists all sensors. */
-    @Override
-    public void round(RoundReadings round) {
+    void round(RoundReadings round) {
         for (int sensor = 0; sensor < first.length; sensor++) {
             if (!round.given().get(sensor).isEmpty()) {
                 first[sensor] = first[sensor] < 0 ? rounds : first[sensor];

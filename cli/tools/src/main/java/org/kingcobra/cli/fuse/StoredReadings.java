@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.cli.fuse.ReadingsFile.Label;
 
@@ -52,7 +51,7 @@ final class StoredReadings {
     /** Receives the stored readings one by one. */
     interface Sink {
         /** One reading; empty where the sensor measured nothing. */
-        void reading(Label round, int sensor, Optional<Ends> reading, long nanos) throws UsageException;
+        void reading(Label round, int sensor, Optional<Ends> reading, long nanos);
     }
 
     /** Expects that {@code readings} of them fit into {@code bytesMax}. */
@@ -113,7 +112,7 @@ final class StoredReadings {
      * Passes on all readings. Rounds are in time order if labels are times, else in order of first appearance. Within a
      * round the file's order stays.
      */
-    void forEach(Sink sink) throws UsageException {
+    void forEach(Sink sink) {
         for (long position : order()) {
             int at = (int) position;
             Optional<Ends> reading = lows[at] == MISSING ? Optional.empty() : Optional.of(ends(at));

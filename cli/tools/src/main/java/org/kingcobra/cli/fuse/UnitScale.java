@@ -63,8 +63,8 @@ record UnitScale(int decimals, int places) {
         return Interval.enclosing(ends.lo(), ends.hi(), decimals);
     }
 
-    /** Formats a value with {@link #places} decimals, and never as a negative zero. */
-    String format(long units, RoundingMode rounding) {
-        return BigDecimal.valueOf(units, decimals).setScale(places, rounding).toPlainString();
+    /** A value with {@link #places} decimals. */
+    BigDecimal decimal(long units, RoundingMode rounding) {
+        return BigDecimal.valueOf(units, decimals).setScale(places, rounding);
     }
 }

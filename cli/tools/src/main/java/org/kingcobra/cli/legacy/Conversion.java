@@ -1,8 +1,6 @@
 package org.kingcobra.cli.legacy;
 
 import com.google.common.base.Joiner;
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +19,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.time.EventNetText.Lines;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.TextColumns;
@@ -52,7 +51,7 @@ final class Conversion {
     private final Map<String, Object> summary = new LinkedHashMap<>();
     private final Map<String, Table> tables = new LinkedHashMap<>();
 
-    ByteString read(Path file) throws UsageException {
+    ByteString read(Path file) {
         files.add(file);
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
@@ -65,7 +64,7 @@ final class Conversion {
         }
     }
 
-    String readText(Path file) throws UsageException {
+    String readText(Path file) {
         ByteString bytes = read(file);
         if (!bytes.isValidUtf8()) {
             throw unusable(file, "expected text in UTF-8");
@@ -74,7 +73,7 @@ final class Conversion {
     }
 
     /** Plans an output, if the user asked for it. Nothing is written before all outputs are checked. */
-    void write(Optional<Path> wanted, Supplier<ByteString> content) throws UsageException {
+    void write(Optional<Path> wanted, Supplier<ByteString> content) {
         if (wanted.isPresent()) {
             Path file = wanted.get();
             OutputFile.check(file);
@@ -86,12 +85,12 @@ final class Conversion {
         }
     }
 
-    void writeText(Optional<Path> wanted, Supplier<String> content) throws UsageException {
+    void writeText(Optional<Path> wanted, Supplier<String> content) {
         write(wanted, () -> ByteString.copyFromUtf8(content.get()));
     }
 
     private static UsageException unusable(Path file, String reason) {
-        return new UsageException("cannot use " + SafeText.line(file.toString()) + ": " + reason);
+        return new UsageException("cannot use " + file + ": " + reason);
     }
 
     /** Names are in lower camel case, as JSON has them. */
@@ -115,7 +114,7 @@ final class Conversion {
     }
 
     /** Writes the outputs and prints the report. Returns the exit status: 1 if one of the given tables has rows. */
-    int finish(Table... faults) throws UsageException, IOException {
+    int finish(Table... faults) {
         for (Map.Entry<Path, ByteString> output : outputs.entrySet()) {
             OutputFile.write(output.getKey(), output.getValue().toByteArray());
         }
@@ -150,10 +149,9 @@ final class Conversion {
     }
 
     private void printJson(PrintWriter out) {
-        Map<String, Object> report = new LinkedHashMap<>(
-                ImmutableMap.of("schema", "kingcobra." + spec.name(), "version", SCHEMA_VERSION, "summary", summary));
-        tables.forEach((name, table) ->
-                report.put(name, Lists.transform(table.rows, row -> JsonOutput.row(table.columns, row))));
+        JsonObject report =
+                JsonObject.document("kingcobra." + spec.name(), SCHEMA_VERSION).with("summary", summary);
+        tables.forEach((name, table) -> report.withEach(name, table.rows, row -> JsonOutput.row(table.columns, row)));
         out.print(JsonOutput.of(report) + "\n");
     }
 }

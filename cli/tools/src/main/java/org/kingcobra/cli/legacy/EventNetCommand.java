@@ -1,7 +1,6 @@
 package org.kingcobra.cli.legacy;
 
 import com.google.common.collect.Lists;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +67,7 @@ public final class EventNetCommand extends Subcommand {
     private Conversion run;
 
     @Override
-    public Integer call() throws UsageException, IOException {
+    public Integer call() {
         Table events = run.table("events", "index", "name", "lamport", "chain", "vector", "causes", "partakers");
         Table comparisons = run.table("comparisons", "first", "relation", "second");
         Table problems = run.table("problems", "reason");
@@ -91,7 +90,7 @@ public final class EventNetCommand extends Subcommand {
         return run.finish(run.refusals(), problems);
     }
 
-    private Optional<CausalGraph> read(Table problems) throws UsageException {
+    private Optional<CausalGraph> read(Table problems) {
         List<CausalGraph.Edge> edges = run.accept("edges", EventNetText.parseEdges(run.readText(input)));
         List<NetEvent> declared = List.of();
         if (vertices.isPresent()) {
@@ -133,7 +132,7 @@ public final class EventNetCommand extends Subcommand {
         run.summarize("concurrentPairs", graph.concurrentPairs());
     }
 
-    private void compare(CausalGraph graph, Table comparisons) throws UsageException {
+    private void compare(CausalGraph graph, Table comparisons) {
         for (List<String> pair : Lists.partition(compared, 2)) {
             var relation = UsageException.checked(
                     "--compare: ", () -> graph.stamp(pair.get(0)).relationTo(graph.stamp(pair.get(1))));

@@ -2,7 +2,6 @@ package org.kingcobra.cli.legacy;
 
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +9,6 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.time.EventNetText.Lines;
 import org.kingcobra.cli.Subcommand;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
 import org.kingcobra.mac.CoinText;
 import org.kingcobra.mac.HyperLedgerText;
@@ -64,7 +62,7 @@ public final class ImportLedgerCommand extends Subcommand {
     private Conversion run;
 
     @Override
-    public Integer call() throws UsageException, IOException {
+    public Integer call() {
         String text = run.readText(input);
         HyperLedgerText read = strict ? HyperLedgerText.parseStrictly(text) : HyperLedgerText.parse(text);
         List<Entry> entries = read.entries();

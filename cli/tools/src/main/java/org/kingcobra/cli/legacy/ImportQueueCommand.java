@@ -2,14 +2,12 @@ package org.kingcobra.cli.legacy;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.Subcommand;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
 import org.kingcobra.market.LegacyImport;
 import org.kingcobra.market.LegacyImport.LegacyMessage;
@@ -36,7 +34,7 @@ public final class ImportQueueCommand extends Subcommand {
     private Conversion run;
 
     @Override
-    public Integer call() throws UsageException, IOException {
+    public Integer call() {
         ByteString file = run.read(input);
         LegacyImport read = LegacyImport.of(file);
         run.summarize("records", read.records());

@@ -1,7 +1,7 @@
 package org.kingcobra.cli.merit;
 
-import java.io.IOException;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
@@ -20,17 +21,17 @@ import org.kingcobra.advice.Merit.Score;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.text.DurationText;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
+import org.kingcobra.cli.group.ReaderOptions;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
 import org.kingcobra.cli.table.TimeText;
@@ -117,10 +118,10 @@ public final class MeritCommand extends Subcommand {
     private TableOptions tableOptions;
 
     @Override
-    public Integer call() throws UsageException, IOException {
-        if (top < 1 || seeds.isEmpty()) {
-            throw new UsageException("invalid --seeds or --top: expected at least one seed, and --top of at least 1");
-        }
+    public Integer call() {
+        UsageException.check(
+                top >= 1 && !seeds.isEmpty(),
+                "invalid --seeds or --top: expected at least one seed, and --top of at least 1");
         if (ratings.isPresent() == config.isPresent() || (config.isPresent() && at.isPresent())) {
             throw new UsageException(
                     "exactly one source is needed: give either --ratings FILE, or --config FILE without --at");
@@ -143,7 +144,7 @@ public final class MeritCommand extends Subcommand {
         return !halfLife.equals(Optional.of("never"));
     }
 
-    private long halfLifeMillis() throws UsageException {
+    private long halfLifeMillis() {
         if (halfLife.isEmpty() || !mayFade()) {
             return halfLife.isEmpty() ? Merit.HALF_LIFE_MILLIS : Long.MAX_VALUE;
         }
@@ -156,14 +157,11 @@ public final class MeritCommand extends Subcommand {
     }
 
     /** Keys go by their names in the configuration, or else by their 64 hexadecimal digits. */
-    private static List<Citation<String>> citationsOf(Path file) throws UsageException {
+    private static List<Citation<String>> citationsOf(Path file) {
         GroupConfig group = GroupFileOptions.checked(() -> GroupConfig.load(file));
         Map<ClientId, String> names = new TreeMap<>();
         group.keys().names().forEach((name, key) -> names.putIfAbsent(key, name));
-        Identity reader = GroupFileOptions.checked(() -> group.keys().has(GroupConfig.AUTHORITY)
-                ? group.identity(GroupConfig.AUTHORITY)
-                : Identities.generate());
-        try (Client client = Clients.connect(group, reader)) {
+        try (Client client = Clients.connect(group, new ReaderOptions().identity(group))) {
             client.awaitConnected();
             Map<ClientId, String> clients = ConsoleSnapshot.byClient(client::call, names);
             Function<ClientId, String> name = key -> clients.getOrDefault(key, CourtCommands.subject(key));
@@ -181,7 +179,7 @@ public final class MeritCommand extends Subcommand {
         }
     }
 
-    private Optional<Instant> time(RatingsTable file, List<Citation<String>> citations) throws UsageException {
+    private Optional<Instant> time(RatingsTable file, List<Citation<String>> citations) {
         if ((at.isPresent() || (halfLife.isPresent() && mayFade())) && !file.hasTimes()) {
             throw new UsageException((at.isPresent() ? "--at" : "--half-life")
                     + " needs a table with times: specify their column with --time-column");
@@ -199,17 +197,18 @@ public final class MeritCommand extends Subcommand {
                 .map(Instant::ofEpochMilli);
     }
 
-    private MeritReport report(List<Citation<String>> citations, Optional<Instant> time, long halfLifeMillis)
-            throws UsageException {
+    private MeritReport report(List<Citation<String>> citations, Optional<Instant> time, long halfLifeMillis) {
         Set<String> named = citations.stream()
                 .flatMap(citation -> Stream.of(citation.from(), citation.to()))
                 .collect(Collectors.toSet());
+        UnaryOperator<String> spelled = id -> named.contains(id) ? id : Normalizer.normalize(id, Normalizer.Form.NFC);
+        seeds = seeds.stream().map(spelled).toList();
+        explain = explain.map(spelled);
         List<String> unknown = Stream.concat(seeds.stream(), explain.stream())
                 .filter(member -> !named.contains(member))
                 .toList();
-        if (!unknown.isEmpty()) {
-            throw new UsageException("no rating mentions " + Table.quoted(unknown) + "; write them as the table does");
-        }
+        UsageException.check(
+                unknown.isEmpty(), "no rating mentions " + Table.quoted(unknown) + "; write them as the table does");
         Merit<String> merit =
                 Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L), halfLifeMillis);
         merit.fadedAgeMillis()
@@ -231,12 +230,11 @@ public final class MeritCommand extends Subcommand {
         return new MeritReport(seeds, time, scores, explained);
     }
 
-    private void print(MeritReport report) throws IOException {
+    private void print(MeritReport report) {
         if (json) {
-            report.printJson(out());
+            show(JsonOutput.of(report.json()));
         } else {
             report.printText(out(), top);
         }
-        out().flush();
     }
 }

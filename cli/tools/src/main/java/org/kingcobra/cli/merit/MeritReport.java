@@ -1,18 +1,17 @@
 package org.kingcobra.cli.merit;
 
-import com.google.common.collect.Lists;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.kingcobra.advice.Merit.Bottleneck;
 import org.kingcobra.advice.Merit.Citation;
 import org.kingcobra.advice.Merit.Explanation;
 import org.kingcobra.advice.Merit.Score;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
 
 /**
@@ -99,60 +98,35 @@ record MeritReport(
         out.print(String.format(Locale.ROOT, format, values) + "\n");
     }
 
-    private record Json(
-            String schema,
-            int version,
-            List<String> seeds,
-            @Nullable Instant at,
-            List<MemberJson> members) {}
-
-    private record MemberJson(
-            String id,
-            double merit,
-            double trust,
-            double blame,
-            double praise,
-            boolean seed,
-            boolean ring,
-            @Nullable List<CutJson> trust_cut,
-            @Nullable List<CutJson> blame_cut) {}
-
-    private record CutJson(
-            String from,
-            String to,
-            JsonOutput.Raw rating,
-            @Nullable Instant time,
-            double capacity) {}
-
-    void printJson(PrintWriter out) {
-        Json json = new Json("kingcobra.merit", 1, seeds, at.orElse(null), Lists.transform(scores, this::memberJson));
-        out.print(JsonOutput.of(json) + "\n");
+    JsonObject json() {
+        return JsonObject.document("kingcobra.merit", 1)
+                .with("seeds", seeds)
+                .withPresent("at", at)
+                .withEach("members", scores, this::memberJson);
     }
 
-    private MemberJson memberJson(Score<String> score) {
-        return new MemberJson(
-                score.member(),
-                score.merit(),
-                score.trust(),
-                score.blame(),
-                score.praise(),
-                score.isSeed(),
-                score.isRingSuspect(),
-                explained
-                        .map(cuts -> Lists.transform(cuts.trustCut(), this::cutJson))
-                        .orElse(null),
-                explained
-                        .map(cuts -> Lists.transform(cuts.blameCut(), this::cutJson))
-                        .orElse(null));
+    private JsonObject memberJson(Score<String> score) {
+        JsonObject json = new JsonObject()
+                .with("id", score.member())
+                .with("merit", score.merit())
+                .with("trust", score.trust())
+                .with("blame", score.blame())
+                .with("praise", score.praise())
+                .with("seed", score.isSeed())
+                .with("ring", score.isRingSuspect());
+        return explained
+                .map(cuts -> json.withEach("trust_cut", cuts.trustCut(), this::cutJson)
+                        .withEach("blame_cut", cuts.blameCut(), this::cutJson))
+                .orElse(json);
     }
 
-    private CutJson cutJson(Bottleneck<String> bottleneck) {
+    private JsonObject cutJson(Bottleneck<String> bottleneck) {
         Citation<String> citation = bottleneck.citation();
-        return new CutJson(
-                citation.from(),
-                citation.to(),
-                new JsonOutput.Raw(rating(citation)),
-                at.isPresent() ? Instant.ofEpochMilli(citation.timeMillis()) : null,
-                bottleneck.capacity());
+        return new JsonObject()
+                .with("from", citation.from())
+                .with("to", citation.to())
+                .with("rating", new JsonOutput.Raw(rating(citation)))
+                .withPresent("time", at.map(_ -> Instant.ofEpochMilli(citation.timeMillis())))
+                .with("capacity", bottleneck.capacity());
     }
 }

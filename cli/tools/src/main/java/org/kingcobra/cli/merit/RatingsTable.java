@@ -45,7 +45,7 @@ final class RatingsTable {
                 description = "the column of the time (default: time or date)")
         private Optional<String> time = Optional.empty();
 
-        Table open(Path file, TableOptions options) throws UsageException {
+        Table open(Path file, TableOptions options) {
             return Table.open(file, options, rater, ratee, rating);
         }
     }
@@ -58,7 +58,7 @@ final class RatingsTable {
     private final List<Integer> used;
 
     /** @param mayFade whether times would change the result */
-    RatingsTable(Table table, Columns wanted, boolean mayFade) throws UsageException {
+    RatingsTable(Table table, Columns wanted, boolean mayFade) {
         this.table = table;
         rater = table.column("--rater-column", wanted.rater);
         ratee = table.column("--ratee-column", wanted.ratee);
@@ -73,7 +73,7 @@ final class RatingsTable {
     }
 
     /** Describes for the user how the table is read. */
-    String description() throws UsageException {
+    String description() {
         return "rater " + table.nameOf(rater) + ", ratee " + table.nameOf(ratee) + ", rating "
                 + table.nameOf(rating)
                 + time.map(column -> ", time " + table.nameOf(column))
@@ -86,7 +86,7 @@ final class RatingsTable {
     }
 
     /** The citations in the order of their rows. */
-    List<Citation<String>> read() throws UsageException {
+    List<Citation<String>> read() {
         List<Citation<String>> citations = new ArrayList<>();
         Spellings members = table.spellings();
         table.forEachOrRefuse(used, row -> {

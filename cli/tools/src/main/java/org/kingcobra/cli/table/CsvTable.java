@@ -20,7 +20,6 @@ import java.util.Set;
 import org.apache.commons.csv.CSVException;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
-import org.kingcobra.cli.UsageException;
 
 /**
  * A CSV table as in RFC 4180, in UTF-8. Its header is the row with the most names that a command looks for, and decides the
@@ -88,7 +87,7 @@ final class CsvTable implements TableFormat {
     }
 
     @Override
-    public void scan(Set<Integer> columns, Visitor visitor) throws UsageException, IOException {
+    public void scan(Set<Integer> columns, Visitor visitor) throws IOException {
         RowReader rows = new RowReader(header.separator);
         for (var above = rows.next(); above.isPresent() && rows.line < header.line; above = rows.next()) {
             List<String> values =

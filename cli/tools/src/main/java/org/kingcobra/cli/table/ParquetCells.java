@@ -72,12 +72,14 @@ final class ParquetCells {
             return Optional.of(value -> LocalDate.ofEpochDay(value.getInteger()).toString());
         }
         if (logical instanceof TimestampLogicalTypeAnnotation time) {
-            return Optional.of(value -> TIMESTAMP.format(Instant.EPOCH.plus(value.getLong(), unit(time.getUnit())))
+            return Optional.of(value -> TIMESTAMP.format(Instant.EPOCH.plus(
+                            value.getLong(), ChronoUnit.valueOf(time.getUnit().name())))
                     + (time.isAdjustedToUTC() ? UTC : ""));
         }
         if (logical instanceof TimeLogicalTypeAnnotation time) {
-            return Optional.of(value -> DateTimeFormatter.ISO_LOCAL_TIME.format(
-                    LocalTime.MIDNIGHT.plus(whole(value, physical).longValue(), unit(time.getUnit()))));
+            return Optional.of(value -> DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(
+                    whole(value, physical).longValue(),
+                    ChronoUnit.valueOf(time.getUnit().name()))));
         }
         return logical instanceof UUIDLogicalTypeAnnotation ? Optional.of(ParquetCells::uuid) : Optional.empty();
     }
@@ -120,14 +122,6 @@ final class ParquetCells {
             case INT32 -> BigInteger.valueOf(value.getInteger());
             case INT64 -> BigInteger.valueOf(value.getLong());
             default -> new BigInteger(value.getBinary().getBytes());
-        };
-    }
-
-    private static ChronoUnit unit(LogicalTypeAnnotation.TimeUnit unit) {
-        return switch (unit) {
-            case MILLIS -> ChronoUnit.MILLIS;
-            case MICROS -> ChronoUnit.MICROS;
-            case NANOS -> ChronoUnit.NANOS;
         };
     }
 

@@ -18,9 +18,9 @@ import org.apache.parquet.conf.PlainParquetConfiguration;
 import org.apache.parquet.example.data.simple.convert.GroupRecordConverter;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.io.LocalInputFile;
+import org.apache.parquet.schema.LogicalTypeAnnotation.StringLogicalTypeAnnotation;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 
 /** A table in one Parquet file, or in parts with one schema. It holds the needed columns of one row group in memory. */
@@ -99,15 +99,20 @@ final class ParquetTable implements TableFormat {
     }
 
     @Override
-    public void scan(Set<Integer> columns, Visitor visitor) throws UsageException, IOException {
+    public boolean isText(int column) {
+        return schema.getType(column).getLogicalTypeAnnotation() instanceof StringLogicalTypeAnnotation;
+    }
+
+    @Override
+    public void scan(Set<Integer> columns, Visitor visitor) throws IOException {
         List<Integer> chosen = columns.stream().sorted().toList();
         for (int column : chosen) {
             if (decoders.get(column).isEmpty()) {
-                throw new UsageException(SafeText.line(
+                throw new UsageException(
                         "a column has an unsupported type: expected numbers, times or text in the column `"
                                 + schema.getFieldName(column) + "`, got "
                                 + schema.getType(column).toString().replaceAll("\\s+", " ")
-                                + ": choose another column, or select its parts when you export"));
+                                + ": choose another column, or select its parts when you export");
             }
         }
         MessageType wanted = new MessageType(
@@ -124,7 +129,7 @@ final class ParquetTable implements TableFormat {
     }
 
     private boolean scanPart(ParquetFileReader reader, MessageType wanted, List<Integer> chosen, Visitor visitor)
-            throws UsageException, IOException {
+            throws IOException {
         for (int group = 0; group < reader.getRowGroups().size(); group++) {
             int index = group;
             if (reader.getRowGroups().get(index).getRowCount() == 0) {

@@ -18,13 +18,11 @@ record RowFilter(List<Condition> conditions) {
         }
     }
 
-    static RowFilter of(List<String> where, Table table) throws UsageException {
+    static RowFilter of(List<String> where, Table table) {
         List<Condition> conditions = new ArrayList<>();
         for (String text : where) {
             int equals = text.indexOf('=');
-            if (equals < 0) {
-                throw new UsageException("expected --where NAME=VALUE, got " + SafeText.of(text));
-            }
+            UsageException.check(equals >= 0, "expected --where NAME=VALUE, got " + SafeText.of(text));
             boolean isNegated = text.startsWith("!=", equals - 1);
             String name = text.substring(0, isNegated ? equals - 1 : equals);
             int column = table.column("--where", name);

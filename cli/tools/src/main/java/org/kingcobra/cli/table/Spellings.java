@@ -24,7 +24,7 @@ public final class Spellings {
     }
 
     /** The id that a cell of this row stands for. */
-    public String id(String cell, TableRow row) throws UsageException {
+    public String id(String cell, TableRow row) {
         String text = Normalizer.normalize(cell, Normalizer.Form.NFC); // macOS stores an accent as its own character.
         String id = rule == Rule.KEEP
                 ? cell

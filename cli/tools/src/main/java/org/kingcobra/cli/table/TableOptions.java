@@ -28,12 +28,17 @@ public final class TableOptions {
                     "what to do with ids that differ only in letter case, spaces or a final period: refuse, merge or keep (default: refuse)")
     Spellings.Rule similarIds = Spellings.Rule.REFUSE;
 
-    /** Whether all have their default values. */
+    @Option(
+            names = "--decimal-point",
+            description = "confirm that the point in a number such as 2.000 is a decimal point")
+    public boolean hasDecimalPoints;
+
+    /** Whether all that choose rows and cells have their default values. */
     public boolean areDefault() {
         return where.isEmpty() && separator.isEmpty() && similarIds == Spellings.Rule.REFUSE;
     }
 
-    String separators() throws UsageException {
+    String separators() {
         if (!separator.orElse(",").matches("tab|[^\"\r\n]")) {
             throw new UsageException(
                     "invalid --separator: expected one character or tab, got " + SafeText.of(separator.orElseThrow()));

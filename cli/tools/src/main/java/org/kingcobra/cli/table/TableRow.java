@@ -42,6 +42,9 @@ public record TableRow(long line, List<String> cells, Optional<String> defect) {
      * @throws IllegalArgumentException if the cell holds no whole number that fits a long
      */
     public long whole(int column) {
+        if (NumberText.mayBeGrouped(cell(column))) {
+            throw unexpected(column, "a whole number without a point, which may separate thousands,");
+        }
         try {
             return number(column).longValueExact();
         } catch (ArithmeticException e) {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.history.HistoryCommand;
 import picocli.CommandLine.Command;
@@ -28,9 +27,9 @@ public final class TabledHistoryCommand extends HistoryCommand {
     }
 
     @Override
-    protected Optional<Tables> openTables(List<Mount> mounts) throws IOException, UsageException {
+    protected Optional<Tables> openTables(List<Mount> mounts) throws IOException {
         if (folder.filter(Files::exists).isPresent()) {
-            throw new UsageException(SafeText.line(folder.get() + " exists: specify a new folder with --tables"));
+            throw new UsageException(folder.get() + " exists: specify a new folder with --tables");
         }
         return folder.isPresent() ? Optional.of(new HistoryTables(folder.get(), mounts)) : Optional.empty();
     }

@@ -136,8 +136,8 @@ class TypedVerbsTest {
                 call Restock {"sku":"tea","amount":1.5} => INVALID expected a whole number (int32) as Restock.amount, got 1.5
                 call Restock {"sku":"tea","amount":4294967297} => INVALID expected a whole number .*
                 call Restock {"sku":7,"amount":1} => INVALID expected a text in quotes as Restock.sku, got 7
-                call Restock {"sku":"a","sku":"b","amount":1} => INVALID expected JSON .*Duplicate.*
-                call Restock {sku:tea} => INVALID expected JSON after Restock, in single quotes in a shell: .*
+                call Restock {"sku":"a","sku":"b","amount":1} => INVALID expected the field "sku" once in an object
+                call Restock {sku:tea} => INVALID expected JSON after Restock, with names in double quotes .*
                 call Restock {"sku":"tea" => INVALID expected JSON .*
                 call Confirm {"hold":1} {} => INVALID expected one JSON value after Confirm
                 call Reserve {"sku":"tea","amount":1,"time":60} => INVALID expected a duration such as .* as Reserve.time, got 60

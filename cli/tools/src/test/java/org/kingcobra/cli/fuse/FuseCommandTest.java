@@ -54,7 +54,7 @@ class FuseCommandTest {
                     .append(interval.strip().replace(' ', ','))
                     .append('\n');
         }
-        CommandRun run = fuse(file.toString(), "--tau", tau, "--estimator", "BI_MIDPOINT");
+        CommandRun run = fuse(file.toString(), "--tau", tau, "--estimator", "BI_MIDPOINT", "--decimal-point");
         assertEquals(List.of(HEADER, "1," + expected), run.lines());
         assertEquals(ExitCode.OK, run.status());
         assertTrue(run.err().startsWith("kingcobra: read as: rounds in `round`, sensors in `sensor`, "), run.err());

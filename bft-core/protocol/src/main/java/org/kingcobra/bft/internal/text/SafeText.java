@@ -28,9 +28,14 @@ public final class SafeText {
 
     /** A message that quotes such text; characters that do not print are written as numbers. */
     public static String line(String text) {
+        return line(text, LINE_CHARACTERS_MAX);
+    }
+
+    /** The same with another limit. */
+    public static String line(String text, int charactersMax) {
         StringBuilder shown = new StringBuilder();
-        text.codePoints().limit(LINE_CHARACTERS_MAX).forEach(character -> append(shown, character));
-        return shown.append(text.length() > LINE_CHARACTERS_MAX ? "..." : "").toString();
+        text.codePoints().limit(charactersMax).forEach(character -> append(shown, character));
+        return shown.append(text.length() > charactersMax ? "..." : "").toString();
     }
 
     /** A JSON string in ASCII, so that untrusted text can neither end a line nor act on a terminal. */

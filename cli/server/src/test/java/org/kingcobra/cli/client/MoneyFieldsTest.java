@@ -1,0 +1,117 @@
+package org.kingcobra.cli.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.admin.Describe;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.http.internal.JsonEncoder;
+import org.kingcobra.http.internal.OpenApi;
+
+/** The JSON answers of commands that move money. */
+class MoneyFieldsTest {
+    private static void assertEnds(TextGroup group, String signer, String line, String end) {
+        String reply = group.run(signer, line);
+        assertTrue(reply.startsWith("OK ") && reply.endsWith(end.replace('\'', '"')), reply);
+    }
+
+    private static void assertCall(TextGroup group, String signer, String call, String end) {
+        assertEnds(group, signer, "call " + call.replace('\'', '"'), end);
+    }
+
+    @Test
+    void anAnswerOfTheLedgerHasItsAssetAndItsDecimals() {
+        try (TextGroup group = new TextGroup()) {
+            assertEnds(group, "authority", "define-asset EUR gateway 2", "issuer=gateway");
+            assertCall(
+                    group,
+                    "gateway",
+                    "mac.MintAmount {'amount':950,'receiver':'alice','asset':'EUR'}",
+                    "'count':1,'asset':'EUR','display':'9.50 EUR'}");
+            assertCall(
+                    group,
+                    "authority",
+                    "mac.Mint {'denomination':5,'count':3,'receiver':'alice','firstSerial':0,'nonces':''}",
+                    "'asset':'coin','display':'15 coin'}");
+            assertCall(
+                    group,
+                    "alice",
+                    "mac.Pay {'to':'bob','amount':5,'asset':'EUR'}",
+                    "'asset':'EUR','display':'0.05 EUR'}");
+            assertCall(group, "alice", "mac.Burn {'amount':100,'asset':'EUR'}", "'display':'1.00 EUR'}");
+            assertCall(
+                    group,
+                    "alice",
+                    "mac.Transfer {'spends':[{'coin':{'serial':2},'hop':0,'receiver':'bob'}]}",
+                    "'display':'5 coin'}]");
+            long deadline = 1_700_000_600_000_000L;
+            assertCall(
+                    group,
+                    "alice",
+                    "mac.OpenEscrow {'payee':'bob','amount':30,'asset':'EUR','deadlineMicros':" + deadline + "}",
+                    "'display':'0.30 EUR'}");
+            assertFalse(group.run("alice", "call mac.PaymentOf {\"number\":2}").contains("display"));
+        }
+    }
+
+    @Test
+    void anAnswerOfTheMarketHasThemToo() {
+        try (TextGroup group = new TextGroup()) {
+            assertEnds(group, "authority", "mint 500 alice", "'500 coin'");
+            assertEnds(group, "authority", "mint 500 bob", "'500 coin'");
+            assertEnds(group, "authority", "define 1 echo", "echo");
+            assertCall(group, "alice", "court.Join {'name':'Alice'}", "'DONE'");
+            assertCall(group, "bob", "court.Join {'name':'Bob','bond':200}", "'DONE'");
+            assertEnds(group, "bob", "offer 1 echo 10 60", "price=10");
+            String trade =
+                    group.run("alice", "call market.Buy {\"type\":{\"number\":1},\"priceMax\":50,\"text\":\"hi\"}");
+            assertTrue(trade.endsWith("\"asset\":\"coin\",\"display\":\"10 coin\"}"), trade);
+            String request = trade.substring(trade.indexOf('{'), trade.indexOf(",\"state\""));
+            assertCall(
+                    group,
+                    "bob",
+                    "market.ReplyToRequest " + request + ",'charge':10,'goods':'00'}",
+                    "'display':'10 coin'}");
+        }
+    }
+
+    @Test
+    void theReceiptIsThatOfThePaymentAndItsAnswerCanBePassedOn() {
+        try (TextGroup group = new TextGroup()) {
+            assertEnds(group, "authority", "define-asset EUR alice 2", "issuer=alice");
+            assertEnds(group, "alice", "in EUR mint 950 alice", "'9.50 EUR'");
+            TextClient.Recorded paid = group.as("alice")
+                    .executeWithReceipt(
+                            TextCommand.ofLine("call mac.Pay {\"to\":\"bob\",\"amount\":5,\"asset\":\"EUR\"}"),
+                            Optional.empty());
+            assertTrue(
+                    paid.reply().text().endsWith("\"0.05 EUR\"}"), paid.reply().text());
+
+            ApiSchema schema = Describe.ask(group.client("alice"));
+            int payment = schema.entries().stream()
+                    .filter(entry -> entry.name().equals("mac.Pay"))
+                    .findFirst()
+                    .orElseThrow()
+                    .answer()
+                    .orElseThrow();
+            assertEquals(
+                    paid.receipts().last().orElseThrow().reply().result(),
+                    new JsonEncoder(schema, Map.of())
+                            .encode(payment, "payment", paid.reply().text()));
+            assertTrue(OpenApi.of(schema).contains("\"asset\":{\"type\":\"string\"},\"display\":{"));
+        }
+    }
+
+    @Test
+    void aRepeatedFieldIsNamedWithoutAdviceOnShells() {
+        try (TextGroup group = new TextGroup()) {
+            assertEquals(
+                    "INVALID expected the field \"amount\" once in an object",
+                    group.run("alice", "call mac.Burn {\"amount\":1,\"amount\":2}"));
+        }
+    }
+}
