@@ -112,8 +112,8 @@ class SimCommandsTest {
             delimiter = '|',
             value = {
                 "sim run --replicas 3 | invalid --replicas: expected 4 to 100, got 3",
-                "sim run --seconds 0 | invalid number: expected --seconds of at least 1, got 0",
-                "sim run --schedules 0 | invalid number: expected --schedules of at least 1, got 0",
+                "sim run --seconds 0 | invalid --seconds: expected at least 1, got 0",
+                "sim run --schedules 0 | invalid --schedules: expected at least 1, got 0",
                 "sim run --threads 0 | invalid --threads: expected 1 to 256, got 0",
                 "sim run --threads 100000 | invalid --threads: expected 1 to 256, got 100000",
                 "sim planted --threads 100000 | invalid --threads: expected 1 to 256, got 100000",
