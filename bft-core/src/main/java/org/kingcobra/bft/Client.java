@@ -183,6 +183,31 @@ public interface Client extends AutoCloseable {
     <R> Receipt<R> receipt(Request<R> request);
 
     /**
+     * Sends a command like {@link #execute(ByteString)}, and obtains a receipt like {@link #receipt(Request)}.
+     *
+     * @param command the payload for {@link StateMachine#apply}
+     * @return the result bytes and their proof; a refusal is returned with its receipt instead of being thrown
+     * @throws NoReceiptException if the command was answered, but too few replicas signed within the timeout
+     * @throws ClientException if no answer was obtained
+     */
+    default Receipt<ByteString> receipt(ByteString command) {
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not collect receipts");
+    }
+
+    /**
+     * Sends a query like {@link #read(ByteString)}, but through consensus, and obtains a receipt like
+     * {@link #receipt(Request)}.
+     *
+     * @param query the payload for {@link StateMachine#read}
+     * @return the result bytes and their proof; a refusal is returned with its receipt instead of being thrown
+     * @throws NoReceiptException if the query was answered, but too few replicas signed within the timeout
+     * @throws ClientException if no answer was obtained
+     */
+    default Receipt<ByteString> readReceipt(ByteString query) {
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not collect receipts");
+    }
+
+    /**
      * Asks the current replicas to sign an old receipt, the signed proof of an answer, again. Use this method after key
      * rotation or membership changes have retired the original signers.
      *

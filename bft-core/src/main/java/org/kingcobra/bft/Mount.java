@@ -57,6 +57,16 @@ public record Mount(
     public record StateMachineFactory(Supplier<? extends StateMachine> machines) implements Factory {}
 
     /**
+     * The factory of a mount from {@link #of(Class, DatabaseStateMachine.Factory)}.
+     *
+     * @param type the class of the state machines
+     * @param machines creates a new state machine on each call
+     */
+    @API(status = API.Status.INTERNAL)
+    public record DatabaseFactory(Class<? extends DatabaseStateMachine> type, DatabaseStateMachine.Factory<?> machines)
+            implements Factory {}
+
+    /**
      * Creates a mount. Applications call {@code Services.mount} or {@link #of} instead.
      *
      * @param tag the number by which serialized commands address the service
@@ -130,11 +140,27 @@ public record Mount(
     /**
      * Creates a mount for a state machine that is the group's only service.
      *
-     * @param factory creates a new state machine in its initial state each time it is called
+     * @param factory creates a new state machine in its initial state each time it is called. The library closes each one
+     *     that is {@link AutoCloseable}, before the same replica gets another
      * @return a mount with the tag {@link #STATE_MACHINE_TAG}
      */
     public static Mount of(Supplier<? extends StateMachine> factory) {
-        Factory machines = new StateMachineFactory(factory);
+        return ofMachine(new StateMachineFactory(factory));
+    }
+
+    /**
+     * Creates a mount for a state machine that owns its storage, and is the group's only service.
+     *
+     * @param <M> the class of the state machine
+     * @param type the exact class that the factory returns. The determinism check reads it, and so opens no database
+     * @param factory creates a new state machine in its initial state each time it is called
+     * @return a mount with the tag {@link #STATE_MACHINE_TAG}
+     */
+    public static <M extends DatabaseStateMachine> Mount of(Class<M> type, DatabaseStateMachine.Factory<M> factory) {
+        return ofMachine(new DatabaseFactory(type, factory));
+    }
+
+    private static Mount ofMachine(Factory machines) {
         return new Mount(
                 STATE_MACHINE_TAG,
                 "state-machine",

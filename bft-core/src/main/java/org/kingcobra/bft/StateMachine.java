@@ -40,6 +40,9 @@ import org.apiguardian.api.API;
  * <p><b>Recursion.</b> The stack has room for one simple call per byte of the command. Deeper recursion may overflow on
  * some replicas but not on others, because compiled code uses less stack than interpreted code.
  *
+ * <p><b>Life cycle.</b> The library closes an instance that implements {@link AutoCloseable}, before the same replica gets
+ * another. For a state in a database, or one that exceeds the heap, implement {@link DatabaseStateMachine} instead.
+ *
  * <p><b>Thread safety.</b> Implementations need not be thread-safe. A replica calls its instance from one thread at a
  * time.
  */

@@ -101,11 +101,12 @@ class ArchitectureTest {
             schema: state
             signer: crypto
             bft: crypto membership schema signer state status
-            untyped: authority bft membership schema state status
+            machine: bft state
+            untyped: authority bft machine membership schema state status
             admin: authority bft crypto membership schema state status untyped
             store: schema state
             typed: bft schema state store text untyped
-            determinism: bft state typed untyped
+            determinism: bft machine state typed untyped
             service: admin bft determinism schema state store typed untyped
             time: bft schema service state
             idempotency: bft schema service state store typed untyped
@@ -121,19 +122,19 @@ class ArchitectureTest {
             breaker: crypto envelope membership schema state status
             session: bft envelope membership state untyped wire
             governance: admin authority bft crypto envelope membership message schema session state status store typed untyped wire
-            execution: admin bft breaker crypto envelope governance membership message order pool receipt schema service session state status store typed untyped wire
+            execution: admin bft breaker crypto envelope governance machine membership message order pool receipt schema service session state status store typed untyped wire
             client: admin bft crypto envelope execution membership message receipt session status typed untyped wire
             testing: authority bft client crypto envelope events execution history idempotency membership message receipt runtime schema service state status untyped verify wire
             replica: bft breaker crypto envelope execution governance log membership message order pool schema session state status transfer untyped wire
             backup: admin bft breaker crypto envelope execution governance log membership message receipt replica schema state status transfer untyped wire
             verify: authority backup bft crypto envelope execution idempotency log membership message receipt schema status untyped wire
-            history: backup bft breaker crypto envelope execution log membership message order receipt schema state status transfer untyped verify wire
+            history: backup bft breaker crypto envelope execution log machine membership message order receipt schema state status transfer untyped verify wire
             net: bft crypto wire
-            runtime: admin backup bft breaker client crypto envelope events execution history log logging membership message net order pool replica state status transfer untyped verify wire
+            runtime: admin backup bft breaker client crypto envelope events execution history log logging machine membership message net order pool replica state status transfer untyped verify wire
             observe: admin bft idempotency runtime schema status untyped
             metrics: admin bft idempotency observe schema status typed
             embedded: bft client crypto determinism execution membership net replica runtime state status typed untyped wire
-            remote: admin backup bft client crypto determinism embedded envelope execution governance history idempotency log membership message net order replica runtime schema signer state status typed untyped wire
+            remote: admin backup bft client crypto determinism embedded envelope execution governance history idempotency log machine membership message net order replica runtime schema signer state status typed untyped wire
             bftsmart: bft client crypto embedded envelope execution membership replica runtime status
             """;
 
@@ -202,8 +203,9 @@ class ArchitectureTest {
 
     @Test
     void pureCodeOpensNoFileAndNoSocket() {
-        String foldersOfUsers = "KeyFiles Backups FolderLock GroupOptions GroupConfig ReplicaOptions "
-                + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PartyDocumentText PartyCard Consent Consortium Succession";
+        String foldersOfUsers =
+                "KeyFiles Backups FolderLock DatabaseStateMachine GroupOptions GroupConfig ReplicaOptions "
+                        + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PartyDocumentText PartyCard Consent Consortium Succession";
         String simulatedParties =
                 "ConsortiumWorkload ConsortiumRun GroupDriver ScriptedGroup SimHistory HistoryChecks BackupChecks Recoveries ErasureChecks";
         DescribedPredicate<JavaClass> pure =

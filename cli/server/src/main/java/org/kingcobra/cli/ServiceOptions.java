@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.DatabaseStateMachine;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -218,8 +219,10 @@ public final class ServiceOptions {
                             ? Services.mount(name.get(), define, groupSettings)
                             : Services.mount(define, groupSettings));
         } else if (StateMachine.class.isAssignableFrom(type)) {
-            var _ = instance(type);
+            var _ = call(type::getConstructor);
             others.add(Mount.of(() -> (StateMachine) instance(type)));
+        } else if (DatabaseStateMachine.class.isAssignableFrom(type)) {
+            others.add(databaseMount(type.asSubclass(DatabaseStateMachine.class)));
         } else if (Supplier.class.isAssignableFrom(type)) {
             addAll(((Supplier<?>) instance(type)).get());
         } else {
@@ -229,6 +232,12 @@ public final class ServiceOptions {
                             + "StateMachine, or a Supplier<List<Mount>>");
             addAll(call(() -> factory.get().invoke(null, genesis.get())));
         }
+    }
+
+    private static <M extends DatabaseStateMachine> Mount databaseMount(Class<M> type) {
+        Constructor<?> constructor =
+                (Constructor<?>) call(() -> type.getConstructor(DatabaseStateMachine.Context.class));
+        return Mount.of(type, context -> type.cast(call(() -> constructor.newInstance(context))));
     }
 
     private void addAll(Object mounts) {

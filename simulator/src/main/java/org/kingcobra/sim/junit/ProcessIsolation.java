@@ -53,7 +53,7 @@ final class ProcessIsolation {
         IsolatingClassLoader classes = first.again();
         Workload workload = method.callIn(classes).workload();
         if (workload instanceof StateMachineWorkload plain) {
-            plain.machine().get().snapshot(); // Classes that do not fit together fail here.
+            var _ = plain.tryInstance(); // Classes that do not fit together fail here.
         }
         return new Copy(classes, workload);
     }

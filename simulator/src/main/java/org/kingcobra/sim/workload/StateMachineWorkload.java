@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.execution.machine.HostedMachine;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCollection;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Violation;
@@ -33,30 +37,40 @@ import org.kingcobra.sim.internal.session.SimpleSession;
  * The workload of any state machine. Every replica has an instance. One more instance executes the operations once and
  * in order, and gives the expected replies.
  *
- * @param machine creates an instance in its first state
+ * @param mount of either form of state machine
  * @param generator gives the operations of the clients
- * @param alone creates the reference instance, with its invariant
+ * @param watcher inspects the reference instance
  */
-public record StateMachineWorkload(
-        String name, Supplier<? extends StateMachine> machine, PayloadGenerator generator, Supplier<Watched> alone)
+public record StateMachineWorkload(String name, Mount mount, PayloadGenerator generator, Watcher watcher)
         implements Workload {
-    /**
-     * A machine and an invariant of the test's own.
-     *
-     * @param invariant gets each operation and its reply, and throws an {@link AssertionError} if something is wrong
-     */
-    public record Watched(StateMachine machine, BiConsumer<Ordered, Reply> invariant) {}
+    /** An invariant of the test's own. */
+    @FunctionalInterface
+    public interface Watcher {
+        /** Gets the reference instance after each operation, and throws an {@link AssertionError} if something is wrong. */
+        void check(Object machine, Ordered command, Reply reply);
+    }
 
     /** A workload in which clients send the payloads of {@code generator}. Another instance of the machine is its model. */
     public StateMachineWorkload(String name, Supplier<? extends StateMachine> machine, PayloadGenerator generator) {
-        this(name, machine, generator, () -> new Watched(machine.get(), (command, reply) -> {}));
+        this(name, Mount.of(machine), generator, (alone, command, reply) -> {});
+    }
+
+    /** Creates an instance, has it write its state, and closes it. Returns its class. */
+    public Class<?> tryInstance() {
+        MachineRules rules = new MachineRules(mount, watcher);
+        try {
+            var _ = rules.readState();
+            return rules.machine.implementation().getClass();
+        } finally {
+            rules.close();
+        }
     }
 
     @Override
     public Session begin(Setting setting) {
-        MachineRules rules = new MachineRules(alone.get());
+        MachineRules rules = new MachineRules(mount, watcher);
         return new SimpleSession(
-                List.of(Mount.of(machine)),
+                List.of(mount),
                 (client, random) -> new Script(
                         setting.size(),
                         random,
@@ -73,23 +87,40 @@ public record StateMachineWorkload(
     static final class MachineRules implements Model {
         private record Broken(InvariantId invariant, String what) {}
 
-        private final Watched watched;
+        private final StateSpace space;
+        private final HostedMachine<?> machine;
+        private final Watcher watcher;
         private final Model plain;
         private final Map<OperationId, Throwable> thrown = new TreeMap<>();
         private final List<Broken> broken = new ArrayList<>();
-        private ByteString state;
+        private ByteString state = ByteString.EMPTY;
 
-        MachineRules(Watched watched) {
-            this.watched = watched;
-            this.plain = Model.of(watched.machine(), thrown::put);
-            this.state = watched.machine().snapshot();
+        /** It opens no machine yet, because each start of a replica begins a session only for its mounts. */
+        MachineRules(Mount mount, Watcher watcher) {
+            this.space = new StateSpace(mount.tag(), mount.name(), new Journal());
+            this.machine = HostedMachine.of(mount, space).orElseThrow();
+            this.watcher = watcher;
+            this.plain = Model.of(machine::apply, thrown::put);
+            space.enter(mount.newestVersion(), space.seal());
+        }
+
+        private ByteString readState() {
+            return ByteString.copyFrom(space.collections(ReplicatedCollection.class).stream()
+                    .flatMap(collection -> collection.pages().stream())
+                    .map(Page::bytes)
+                    .toList());
+        }
+
+        @Override
+        public void close() {
+            machine.close();
         }
 
         @Override
         public Optional<Reply> apply(int service, Ordered command) {
             Optional<Reply> reply = plain.apply(service, command);
             ByteString before = state;
-            state = watched.machine().snapshot();
+            state = readState();
             boolean isRefusal =
                     reply.isPresent() && !reply.get().effective() && !thrown.containsKey(command.operation());
             if (isRefusal && !before.equals(state)) {
@@ -104,14 +135,15 @@ public record StateMachineWorkload(
 
         private void test(Ordered command, Reply reply) {
             try {
-                watched.invariant().accept(command, reply);
+                watcher.check(machine.implementation(), command, reply);
             } catch (AssertionError wrong) {
                 broken.add(new Broken(TEST_INVARIANT, "after " + command.operation() + ": " + wrong.getMessage()));
             }
         }
 
-        /** A check that reports the collected violations at the next executed batch, which gives them a time. */
+        /** Begins the run, and returns a check that reports the collected violations at the next executed batch, which gives them a time. */
         Check reportingTo(Violations findings) {
+            state = readState();
             return event -> {
                 if (event instanceof Executed executed) {
                     for (Broken one : broken) {

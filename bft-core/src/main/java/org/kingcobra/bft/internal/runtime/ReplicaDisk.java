@@ -16,6 +16,7 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.archive.backup.LogOwner;
+import org.kingcobra.bft.internal.execution.machine.MachineHost;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.node.replica.Boot;
@@ -50,6 +51,11 @@ public final class ReplicaDisk {
         this.folder = own.map(GroupOptions.Folder::path);
         this.durability = own.map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
         FirstBoot.init(memory);
+    }
+
+    /** A host whose databases lie in this folder, or else in a temporary one. */
+    MachineHost newMachineHost(int replicaId) {
+        return MachineHost.ofReplica(replicaId, folder);
     }
 
     boolean hasFolder() {

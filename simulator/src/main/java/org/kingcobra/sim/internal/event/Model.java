@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
@@ -56,18 +56,22 @@ public interface Model {
     /** Is called when a replica's clock reading has advanced the agreed time, as a service is. */
     default void onTime(long agreedTimeMicros) {}
 
+    /** Releases what the model holds, at the end of its run. */
+    default void close() {}
+
     /**
      * A state machine as its own model. Executed once and in order, it must reply as it does in the group.
      *
      * @param thrown gets each operation at which the machine throws
      */
-    static Model of(StateMachine machine, BiConsumer<OperationId, Throwable> thrown) {
+    static Model of(Function<Ordered, Reply> machine, BiConsumer<OperationId, Throwable> thrown) {
         return (service, command) -> Optional.of(answer(machine, command, thrown));
     }
 
     /** Replies as a replica does, also if the machine throws or its result is too large. */
     @SuppressWarnings("IllegalCatch") // This is the boundary to services that others write.
-    private static Reply answer(StateMachine machine, Ordered command, BiConsumer<OperationId, Throwable> thrown) {
+    private static Reply answer(
+            Function<Ordered, Reply> machine, Ordered command, BiConsumer<OperationId, Throwable> thrown) {
         try {
             Reply reply = machine.apply(command);
             boolean fits = reply.result().size() <= Limits.RESULT_BYTES_MAX;

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.execution.machine.MachineHost;
 import org.kingcobra.bft.internal.node.replica.StaleExecutionException;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
@@ -95,6 +96,7 @@ final class SimGroup {
     private final List<RandomStream> replicaRandoms = new ArrayList<>();
     private final List<EchoLog> echoes = new ArrayList<>();
     private final List<SimDisk> disks = new ArrayList<>();
+    private final List<MachineHost> machineHosts = new ArrayList<>();
     private final SimClients clients = new SimClients();
     private final FaultBudget faulty =
             new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
@@ -156,6 +158,17 @@ final class SimGroup {
     /** A second replica with the same id and key, and a disk of its own. */
     SimReplica twin(int replicaId) {
         return new SimReplica(this, replicaId, newDisk("twin disk " + replicaId));
+    }
+
+    MachineHost newMachineHost(int replicaId) {
+        machineHosts.add(MachineHost.withoutThreads(replicaId));
+        return machineHosts.getLast();
+    }
+
+    /** Ends the run, and closes its state machines. */
+    void close() {
+        machineHosts.forEach(MachineHost::close);
+        session.close();
     }
 
     SimDisk newDisk(String name) {

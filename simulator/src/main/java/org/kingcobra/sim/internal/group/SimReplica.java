@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.HandlerObserver;
+import org.kingcobra.bft.internal.execution.machine.MachineHost;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -99,6 +100,9 @@ final class SimReplica {
     private final BatchValidation validation;
 
     private final SimDisk disk;
+    /** The rest of a step goes on after a crash, so a state machine stays open until the next start, or the end of the run. */
+    private final MachineHost machines;
+
     /** Messages travel as objects, and encoding them is slow. So a quarter of the replicas check that theirs would decode. */
     private final boolean checksCodec;
 
@@ -133,6 +137,7 @@ final class SimReplica {
     /** @param disk where its log is */
     SimReplica(SimGroup group, int replicaId, SimDisk disk) {
         this.disk = disk;
+        this.machines = group.newMachineHost(replicaId);
         this.firstChain = ConfigurationChain.of(group.identities().genesis());
         this.checksCodec = group.random("codec " + replicaId).below(4) == 0;
         this.outbox = this::sendUnchanged;
@@ -185,7 +190,7 @@ final class SimReplica {
     private BatchExecutor newExecutor(List<Mount> mounts) {
         BatchExecutor executor = group.releases().actAs(release, group.newExecutor(mounts));
         executor.compileCodecsAfter(1 << compilations.below(COMPILE_USES_BITS));
-        return executor.observedBy(new Watchdog());
+        return executor.hostedBy(machines).observedBy(new Watchdog());
     }
 
     /** Gives up the handlers that the run lets hang, as the watchdog of production does. */

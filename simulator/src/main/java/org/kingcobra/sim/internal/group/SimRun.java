@@ -95,6 +95,14 @@ public final class SimRun {
 
     /** Runs the scenario to its end. Call it once. */
     public SimReport run(Observer observer) {
+        try {
+            return runToEnd(observer);
+        } finally {
+            group.close();
+        }
+    }
+
+    private SimReport runToEnd(Observer observer) {
         group.observe(checks);
         group.observe(new CoverageMarkObserver(group));
         group.observe(observer);

@@ -47,6 +47,9 @@ public interface Session {
     /** The model of this run, in the state in which the services begin. */
     Model model();
 
+    /** Releases what the session holds, at the end of its run. */
+    default void close() {}
+
     /**
      * The workload's own invariants, beside those of every run.
      *

@@ -38,6 +38,11 @@ public record SimpleSession(
     }
 
     @Override
+    public void close() {
+        model.close();
+    }
+
+    @Override
     public List<Check> invariants(Violations findings, Order order) {
         return checks.apply(findings, order);
     }

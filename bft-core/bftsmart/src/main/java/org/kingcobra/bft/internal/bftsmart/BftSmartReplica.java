@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.time.Duration;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 /** A replica above the {@link BftSmartEngine}. It verifies envelopes, executes the decided batches, and answers the clients. */
 final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
     private static final Logger LOG = LoggerFactory.getLogger(BftSmartReplica.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration VERIFIED_KEPT = Duration.ofSeconds(30);
 
     private final int replicaId;
@@ -84,6 +86,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
                         ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes, /* isOnDisk= */ false))
                 .withoutBreakers()
                 .observedBy(watchdog);
+        executor.openMachines();
         watchdog.start(() -> {});
         this.verified = CacheBuilder.newBuilder()
                 .maximumWeight(HeapShares.ofThisMachine(n).verified())
@@ -176,7 +179,15 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         stopReason.updateAndGet(first -> first.isEmpty() ? reason : first);
         stopListener.run();
         services.close();
+        // A handler that hangs keeps the lock, and must not keep the group from closing.
+        Uninterruptibles.joinUninterruptibly(Thread.ofPlatform().daemon().start(this::closeMachines), CLOSE_TIMEOUT);
         watchdog.stop();
+    }
+
+    private void closeMachines() {
+        synchronized (executor) {
+            executor.closeMachines();
+        }
     }
 
     @Override

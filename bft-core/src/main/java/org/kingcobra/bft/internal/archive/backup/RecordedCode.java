@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.untyped.CheckedFactory;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.util.wire.ServiceRecordProto;
 import org.kingcobra.bft.model.Digest;
 
@@ -25,8 +26,7 @@ public final class RecordedCode {
     }
 
     private static Optional<CheckedFactory> stateMachine(Mount mount) {
-        return CheckedFactory.of(mount)
-                .filter(checked -> checked.original().factory() instanceof Mount.StateMachineFactory);
+        return CheckedFactory.of(mount).filter(checked -> Mounts.isStateMachine(checked.original()));
     }
 
     private static ByteString codeOf(CheckedFactory checked) {

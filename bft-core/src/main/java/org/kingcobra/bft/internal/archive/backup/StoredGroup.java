@@ -291,8 +291,12 @@ public final class StoredGroup {
         start.executor().observedBy(observer);
         boolean wasHalted = isHalted(start.executor()); // The first batch of the replay would migrate the state.
         DecisionReplay replay = new DecisionReplay(start, sources, lastBatch);
-        while (replay.advance()) {
-            requireKnownChain(start.group(), start.executor().configurations());
+        try {
+            while (replay.advance()) {
+                requireKnownChain(start.group(), start.executor().configurations());
+            }
+        } finally {
+            start.executor().parkMachines();
         }
         Restored state = requireState(replay.state());
         state.executor().observedBy(HandlerObserver.NONE);
@@ -346,7 +350,11 @@ public final class StoredGroup {
                     .max()
                     .orElse(0);
             var replay = new DecisionReplay(start, own, lastNoted);
-            return replay.advance() ? replay.state().differences() : Set.of();
+            try {
+                return replay.advance() ? replay.state().differences() : Set.of();
+            } finally {
+                start.executor().closeMachines();
+            }
         } catch (MalformedStateException | RuntimeException e) {
             return Set.of();
         }
@@ -385,9 +393,13 @@ public final class StoredGroup {
                 Certificate signed = claim.signed();
                 for (Claim rival : claims) {
                     if (NEWEST_FIRST.compare(signed, rival.signed()) == 0
-                            && !signed.digest().equals(rival.signed().digest())
-                            && stateOf(rival, mounts, isWhole).isPresent()) {
-                        throw fork(claim.source().source(), rival.source().source(), signed.sequence());
+                            && !signed.digest().equals(rival.signed().digest())) {
+                        state.get().executor().parkMachines();
+                        Optional<Restored> other = stateOf(rival, mounts, isWhole);
+                        if (other.isPresent()) {
+                            other.get().executor().closeMachines();
+                            throw fork(claim.source().source(), rival.source().source(), signed.sequence());
+                        }
                     }
                 }
                 return state.get();
@@ -409,12 +421,7 @@ public final class StoredGroup {
                     .orElseThrow(() -> new MalformedStateException(
                             "no quorum has signed the snapshot of batch " + signed.sequence() + ", or it is damaged"));
             Restored state = unexecuted(source, mounts, Optional.of(new RecoveryResult.Snapshot(signed, image)));
-            if (isWhole) {
-                state.executor().restore(image);
-            } else {
-                state.executor().restoreSome(image);
-            }
-            requireKnownChain(state.group(), state.executor().configurations());
+            load(state, image, isWhole);
             return Optional.of(state);
         } catch (MalformedStateException | LostPageException | UncheckedIOException | IllegalArgumentException e) {
             problems.add(source.source() + ": " + e.getMessage());
@@ -422,6 +429,23 @@ public final class StoredGroup {
         } catch (IncompatibleServicesException e) { // An older checkpoint might fit, and would lose batches.
             throw new MalformedStateException(
                     "the given services do not fit " + source.source() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void load(Restored state, StateImage image, boolean isWhole) throws MalformedStateException {
+        boolean isLoaded = false;
+        try {
+            if (isWhole) {
+                state.executor().restore(image);
+            } else {
+                state.executor().restoreSome(image);
+            }
+            requireKnownChain(state.group(), state.executor().configurations());
+            isLoaded = true;
+        } finally {
+            if (!isLoaded) {
+                state.executor().closeMachines();
+            }
         }
     }
 
@@ -466,7 +490,7 @@ public final class StoredGroup {
     /** Between two batches of a {@link #newExecutor}: reuses the space of obsolete pages. Its earlier snapshots become unreadable. */
     public static void reclaimPages(BatchExecutor executor) {
         if (executor.pageStore() instanceof FilePage.Scratch scratch) {
-            scratch.reclaim(executor::forEachStoredPage);
+            scratch.reclaim(executor::forEachKeptPage);
         }
     }
 

@@ -34,6 +34,7 @@ import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.machine.MachineFailure;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
@@ -267,6 +268,9 @@ public final class HistoryReplay {
                         "the given services do not fit the history. A replica with them would report: "
                                 + cause.getMessage());
             }
+            if (cause instanceof MachineFailure) {
+                throw new IOException(cause.getMessage(), cause);
+            }
             Throwables.throwIfInstanceOf(cause, IOException.class);
             Throwables.throwIfUnchecked(cause);
             throw new IllegalStateException(e);
@@ -300,10 +304,10 @@ public final class HistoryReplay {
         HistoryProof.Span oldest = history.spans.get(0);
         BatchExecutor executor =
                 start.orElseGet(() -> executorOf(oldest.group().withHistory(oldest.historyId()), mounts));
-        executeSpan(oldest, executor);
+        executeAndPark(oldest, executor);
         for (HistoryProof.Span next : Iterables.skip(history.spans, 1)) {
             executor = recovered(executor, next.group());
-            executeSpan(next, executor);
+            executeAndPark(next, executor);
         }
         return new Result(
                 executor, history.newest().group().withHistory(history.newest().historyId()));
@@ -322,6 +326,14 @@ public final class HistoryReplay {
         BatchExecutor next = executorOf(group, mounts);
         next.restore(new Successor(old, GroupRecord.of(group), from.clockMicros()).state());
         return next;
+    }
+
+    private void executeAndPark(HistoryProof.Span span, BatchExecutor executor) throws IOException {
+        try {
+            executeSpan(span, executor);
+        } finally {
+            executor.parkMachines();
+        }
     }
 
     private void executeSpan(HistoryProof.Span span, BatchExecutor executor) throws IOException {

@@ -57,6 +57,8 @@ final class ClassFiles {
     enum Scope {
         /** For the determinism check: the application and its libraries, without exempted or uncertain code. */
         CHECKED,
+        /** As {@link #CHECKED}, without libraries. A database uses clocks, threads and files in ways that no result shows. */
+        CHECKED_WITHOUT_LIBRARIES,
         /** For {@link CodeHashes}: all code of the application that may run, and no library. */
         APPLICATION
     }
@@ -70,7 +72,7 @@ final class ClassFiles {
     }
 
     boolean skips(MethodCode code) {
-        return scope == Scope.CHECKED && code.isExempt();
+        return scope != Scope.APPLICATION && code.isExempt();
     }
 
     /** Adds the loader of a class, and returns the name of the class. */
@@ -201,6 +203,7 @@ final class ClassFiles {
         ClassReader reader = new ClassReader(bytes);
         boolean isKnown = KNOWN.matcher(name).matches()
                 || (scope == Scope.APPLICATION && !isOfApplication(name))
+                || (scope == Scope.CHECKED_WITHOUT_LIBRARIES && !isOwn(name))
                 || reader.getSuperName().startsWith("com/google/protobuf/")
                 || ClassLoader.getPlatformClassLoader().getResource(name + ".class") != null;
         ClassNode type = new ClassNode();

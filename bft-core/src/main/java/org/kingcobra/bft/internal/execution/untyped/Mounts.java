@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution.untyped;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.execution.machine.HostedMachine;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 
@@ -33,9 +34,14 @@ public final class Mounts {
 
     /** Creates an instance of a mount's service, with its collections in the given state space. */
     public static Service instantiate(Mount mount, StateSpace space) {
-        return mount.factory() instanceof Mount.StateMachineFactory factory
-                ? new StateMachineService(factory.machines().get(), space)
-                : ((ServiceFactory) mount.factory()).create(space);
+        return mount.factory() instanceof ServiceFactory factory
+                ? factory.create(space)
+                : new StateMachineService(HostedMachine.of(mount, space).orElseThrow());
+    }
+
+    /** Whether a mount comes from {@link Mount#of}. */
+    public static boolean isStateMachine(Mount mount) {
+        return !(mount.factory() instanceof ServiceFactory);
     }
 
     /** Creates an instance on an empty state that belongs to no group, to inspect its declarations or its code. */

@@ -173,6 +173,16 @@ public interface UntypedClient extends Client {
     }
 
     @Override
+    default Receipt<ByteString> receipt(ByteString command) {
+        return receipt(Mount.STATE_MACHINE_TAG, command);
+    }
+
+    @Override
+    default Receipt<ByteString> readReceipt(ByteString query) {
+        return readReceipt(Mount.STATE_MACHINE_TAG, query);
+    }
+
+    @Override
     default FaultRecord faultRecord() {
         return Answer.of(
                         read(AuthorityCommands.TAG, AuthorityCommands.faultRecord()), RecordCodec.of(FaultRecord.class))

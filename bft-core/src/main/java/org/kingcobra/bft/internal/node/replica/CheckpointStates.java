@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
@@ -24,6 +25,9 @@ final class CheckpointStates {
     /** One step digests a page for each 4 KiB of the chunk size: 16 pages of the default size, in about 1 ms. */
     private static final int CHUNK_BYTES_A_PAGE = 4096;
 
+    /** The period in which the replica collects the pages of a snapshot that is being written. */
+    private static final long POLL_MICROS = 1_000;
+
     /** A state with the digest that this replica signs. */
     record Reached(long sequence, Digest digest, StateImage state, List<Page> index) {}
 
@@ -32,6 +36,7 @@ final class CheckpointStates {
 
     private final TreeMap<Long, Reached> reached = new TreeMap<>();
     private final int chunkBytes;
+    private long pollMicros;
 
     CheckpointStates(int chunkBytes) {
         this.chunkBytes = chunkBytes;
@@ -59,12 +64,33 @@ final class CheckpointStates {
     }
 
     /** Whether a state is still to be digested. */
-    boolean isBusy() {
+    private boolean isBusy() {
         return !frozen.isEmpty();
     }
 
-    /** Digests some pages, and more if further states are waiting. Returns the state if its digest is now complete. */
-    Optional<Reached> digestSome() {
+    /** Whether the next state to be digested waits for a database's snapshot. */
+    private boolean awaitsPages() {
+        return isBusy() && frozen.firstEntry().getValue().isBeingWritten();
+    }
+
+    /** The time for the next {@link #digestSome}. */
+    long nextWakeMicros(long nowMicros) {
+        if (!isBusy()) {
+            return Long.MAX_VALUE;
+        }
+        return awaitsPages() ? Math.max(nowMicros, pollMicros) : nowMicros;
+    }
+
+    /**
+     * Digests some pages, and more if further states are waiting. Returns the state if its digest is now complete.
+     *
+     * @param takesPages whether the disk has space for the pages of a database
+     */
+    Optional<Reached> digestSome(long nowMicros, BooleanSupplier takesPages) {
+        pollMicros = nowMicros + POLL_MICROS;
+        if (awaitsPages() && !takesPages.getAsBoolean()) {
+            return Optional.empty();
+        }
         int pages = Math.max(1, chunkBytes / CHUNK_BYTES_A_PAGE) * frozen.size() * frozen.size();
         return isBusy() && frozen.firstEntry().getValue().digest(pages) ? Optional.of(finish()) : Optional.empty();
     }

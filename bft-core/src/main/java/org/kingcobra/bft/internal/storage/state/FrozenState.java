@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.storage.state;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.storage.state.Page.PageList;
 import org.kingcobra.bft.internal.util.wire.CollectionSummary;
@@ -20,11 +21,17 @@ public final class FrozenState {
     /** @param parts in order of name */
     private record Space(String name, List<Part> parts) {}
 
+    /** A part whose pages are not known yet, and its place in a space. */
+    private record Unwritten(PendingPages pages, List<Part> parts, int position) {}
+
     private final long sequence;
     private final Digest chainHead;
     private final List<Space> spaces = new ArrayList<>();
 
     private final List<Page> pages = new ArrayList<>();
+    private final List<Unwritten> unwritten = new ArrayList<>();
+    private Optional<Consumer<Throwable>> onFailure = Optional.empty();
+    private boolean isWritten;
     private int digested;
     private long erasedAt;
 
@@ -40,24 +47,65 @@ public final class FrozenState {
         return this;
     }
 
+    /** If a collection fails to write its {@link PendingPages}, the handler gets the failure, and this state becomes empty. */
+    public FrozenState emptyOnFailure(Consumer<Throwable> handler) {
+        onFailure = Optional.of(handler);
+        return this;
+    }
+
     void beginSpace(String name) {
         spaces.add(new Space(name, new ArrayList<>()));
     }
 
     void add(String collection, ReplicatedCollection contents) {
-        PageList own = PageList.copyOf(contents.pages());
+        Optional<PendingPages> pending = contents.beginPages();
+        List<Part> parts = spaces.getLast().parts();
+        pending.ifPresent(later -> unwritten.add(new Unwritten(later, parts, parts.size())));
+        PageList own = PageList.copyOf(pending.isPresent() ? List.of() : contents.pages());
         for (int i = 0; i < own.size(); i++) {
             pages.add(own.get(i));
         }
-        spaces.get(spaces.size() - 1).parts().add(new Part(ByteString.copyFromUtf8(collection), own));
+        parts.add(new Part(ByteString.copyFromUtf8(collection), own));
+    }
+
+    /** Whether a collection is still writing its pages. */
+    public boolean isBeingWritten() {
+        return !isWritten && !unwritten.isEmpty();
+    }
+
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
+    private void awaitPages() {
+        if (!isBeingWritten()) {
+            return;
+        }
+        try {
+            for (Unwritten each : unwritten) {
+                ByteString name = each.parts().get(each.position()).name();
+                each.parts()
+                        .set(
+                                each.position(),
+                                new Part(name, PageList.copyOf(each.pages().await())));
+            }
+        } catch (RuntimeException | Error thrown) {
+            if (onFailure.isEmpty()) {
+                throw thrown;
+            }
+            onFailure.get().accept(thrown);
+            spaces.clear();
+            erasedAt = 0;
+        }
+        isWritten = true;
+        pages.clear();
+        spaces.forEach(space -> space.parts().forEach(part -> pages.addAll(part.pages())));
     }
 
     /** Passes on the pages that may lie on disk. Their digests are known. */
     public void forEachStoredPage(Consumer<Page> action) {
         pages.stream().filter(Page::isReadOnDemand).forEach(action);
+        unwritten.forEach(each -> each.pages().forEachPage(action));
     }
 
-    /** The number of pages of all spaces. */
+    /** The number of pages of all spaces, without those that are still being written. */
     public int pageCount() {
         return pages.size();
     }
@@ -68,6 +116,11 @@ public final class FrozenState {
      * @return whether all pages are digested
      */
     public boolean digest(int pagesMax) {
+        if (isBeingWritten()
+                && !unwritten.stream().allMatch(each -> each.pages().advance())) {
+            return false;
+        }
+        awaitPages();
         int left = pagesMax;
         while (digested < pages.size() && left > 0) {
             left -= pages.get(digested).isDigested() ? 0 : 1;
@@ -77,8 +130,9 @@ public final class FrozenState {
         return digested == pages.size();
     }
 
-    /** The whole image. It first digests the remaining pages. */
+    /** The whole image. It first waits for the remaining pages, and digests them. */
     public StateImage image() {
+        awaitPages();
         StateSummary.Builder summary = StateSummary.newBuilder()
                 .setSequence(sequence)
                 .setErasedAt(erasedAt)

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.storage.state;
 
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.internal.storage.state.Page.PageList;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -12,6 +13,11 @@ public interface ReplicatedCollection {
      * {@link #restore}. The cost should grow with the changes since the last call, and be small for each unchanged page.
      */
     List<Page> pages();
+
+    /** Begins to produce the {@link #pages()} of this moment. It is empty unless that may take long. */
+    default Optional<PendingPages> beginPages() {
+        return Optional.empty();
+    }
 
     /**
      * Does work in advance that would make the next {@link #pages()} slow. The executor calls this between checkpoints
@@ -31,7 +37,7 @@ public interface ReplicatedCollection {
      */
     void restore(List<Page> pages) throws MalformedStateException;
 
-    /** Whether {@link #restore} gets pages that may lie on disk. Only the library's own maps can keep those from being deleted. */
+    /** Whether {@link #restore} gets pages that may lie on disk. Only the library's own collections can keep those from being deleted. */
     default boolean readsOnDemand() {
         return false;
     }

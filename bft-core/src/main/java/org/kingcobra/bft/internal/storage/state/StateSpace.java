@@ -200,7 +200,8 @@ public final class StateSpace {
                 .toList();
     }
 
-    boolean isActive() {
+    /** Whether the service has a {@link #version}. */
+    public boolean isActive() {
         return version > 0;
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -38,6 +39,29 @@ class ContentChunkerProperties {
             int size = pieces.get(i).size();
             assertTrue(size >= 1 && size <= 2 * about, () -> "a piece of " + size + " bytes, about " + about);
             assertTrue(2 * size >= about - 1 || i == pieces.size() - 1, () -> "one of " + size + ", about " + about);
+        }
+    }
+
+    @Property(tries = 200)
+    void aStreamIsCutAsItsBytesAre(
+            @ForAll long seed,
+            @ForAll @IntRange(max = 20_000) int count,
+            @ForAll @IntRange(min = 1, max = 600) int about) {
+        Random random = new Random(seed);
+        List<ByteString> pieces = new ArrayList<>();
+        ContentChunker stream = new ContentChunker(about, pieces::add);
+        for (int round = 0; round < 2; round++) {
+            byte[] whole = bytes(random, count).toByteArray();
+            int at = 0;
+            while (at < count) {
+                int length = random.nextInt(Math.min(count - at, 1 << random.nextInt(14)));
+                stream.write(whole, at, length);
+                stream.write(whole[at + length]);
+                at += length + 1;
+            }
+            stream.endStream();
+            assertEquals(ContentChunker.cut(ByteString.copyFrom(whole), about), pieces);
+            pieces.clear();
         }
     }
 
