@@ -146,7 +146,8 @@ public final class ClientOptions {
     /**
      * Sets the maximum number of envelopes (signed messages of operations) that may be unanswered at the same time. The
      * default is 8. At this limit, new operations wait in the client and are batched. A client that is sending full
-     * envelopes also waits once one partly filled envelope is unanswered.
+     * envelopes also waits once one partly filled envelope is unanswered. Requests for a receipt cannot share an
+     * envelope, so 16 of them count as one, unless they exceed 4 KiB.
      *
      * @param count the number of envelopes, at least 1
      * @return a copy with the new value

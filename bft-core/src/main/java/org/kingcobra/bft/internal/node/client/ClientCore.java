@@ -89,7 +89,8 @@ public final class ClientCore<C> {
     /**
      * The settings for batching operations into envelopes, and for timeouts.
      *
-     * @param envelopesInFlight further operations wait, and gather, while this many envelopes are unanswered
+     * @param envelopesInFlight further operations wait, and gather, while this many envelopes are unanswered. Small ones
+     *     for a receipt count as a fraction
      * @param envelopeOperations an envelope with this many operations is full
      * @param envelopeBytes an envelope with this many bytes of payload is full
      * @param retryMicros the time until an unanswered envelope is first resent
@@ -334,7 +335,7 @@ public final class ClientCore<C> {
         heldUntilMicros = Long.MAX_VALUE;
         reads.flush(nowMicros, call -> shed(call, nowMicros));
         while (hasSendable(nowMicros)) {
-            long dueMicros = queue.isSmall() ? lingerPolicy.holdUntilMicros(sent.inFlight(), nowMicros) : nowMicros;
+            long dueMicros = queue.isSmall() ? lingerPolicy.holdUntilMicros(sent.places(), nowMicros) : nowMicros;
             if (nowMicros < dueMicros) {
                 heldUntilMicros = dueMicros;
                 return;
@@ -356,7 +357,7 @@ public final class ClientCore<C> {
     private boolean hasSendable(long nowMicros) {
         queue.shed(nowMicros + limit.neededMicros(nowMicros), call -> shed(call, nowMicros));
         return !queue.isEmpty()
-                && sent.inFlight() < (forgotten ? 1 : backoff.window())
+                && (forgotten ? sent.inFlight() == 0 : sent.places() < backoff.window())
                 && limit.room(sent.operationsInFlight(), nowMicros) > 0;
     }
 
@@ -394,9 +395,8 @@ public final class ClientCore<C> {
     private Optional<OutgoingEnvelope<C>> send(long first, List<Asked<C>> asked, long sentMicros, long nowMicros) {
         List<RequestedOperation> operations = Lists.transform(asked, Asked::operation);
         long floor = sent.floor(first);
-        boolean isOpenAudit = falseReads.takeChallenge(operations)
-                || nowMicros >= nextAuditMicros
-                || asked.get(0).wantsReceipt();
+        boolean wantsReceipt = asked.getFirst().wantsReceipt();
+        boolean isOpenAudit = falseReads.takeChallenge(operations) || nowMicros >= nextAuditMicros;
         // The rest of an envelope keeps that envelope's time, so it would seem late at the leader.
         Optional<Routing> routing =
                 route(asked, isOpenAudit || settings.verifiesAll() || sentMicros < nowMicros, nowMicros);
@@ -415,7 +415,7 @@ public final class ClientCore<C> {
 
         ReplyCollector collector = newCollector();
         // Nothing in the envelope reveals that it was randomly selected for an audit.
-        if (isOpenAudit || io.group().draw(ENVELOPES_PER_AUDIT) == 0) {
+        if (isOpenAudit || wantsReceipt || io.group().draw(ENVELOPES_PER_AUDIT) == 0) {
             collector.audit();
             nextAuditMicros = nowMicros + AUDIT_MICROS;
         }
@@ -423,7 +423,7 @@ public final class ClientCore<C> {
         outgoing.setSigned(routing, agreedMicros);
         outgoing.sendingAt(sentMicros, firstRetryMicros(bytes));
         sent.put(outgoing);
-        if (asked.get(0).wantsReceipt()) {
+        if (wantsReceipt) {
             receipts.put(first, new ReceiptCollector<>(bytes, asked.get(0).caller(), io));
         }
         List<Integer> recipients = choice.recipients(nowMicros);
@@ -461,7 +461,10 @@ public final class ClientCore<C> {
         if (!settings.routes() || isLarge) {
             return Optional.empty();
         }
-        return Optional.of(needsAll || smallUntilRouted > 0 ? choice.toAll() : choice.next(nowMicros));
+        if (needsAll || smallUntilRouted > 0) {
+            return Optional.of(choice.toAll());
+        }
+        return Optional.of(asked.getFirst().wantsReceipt() ? choice.nextNamingAll() : choice.next(nowMicros));
     }
 
     private Decoded<Verified> verify(SignedReply reply) {
@@ -494,6 +497,15 @@ public final class ClientCore<C> {
                     effects.add(new ClientEffect.Resend<>(replica, envelope.bytes()));
                 }
             }
+        }
+    }
+
+    /** Awaits every replica's answer to an envelope that has been executed. If it names them all, they answer unasked. */
+    private void awaitAll(OutgoingEnvelope<C> envelope) {
+        if (configuration.voters().stream().allMatch(envelope::names)) {
+            var _ = sent.sentToAll(envelope);
+        } else {
+            askAll(envelope);
         }
     }
 
@@ -603,8 +615,10 @@ public final class ClientCore<C> {
         if (isDone && sent.isAtLeaderOnly(envelope)) {
             choice.onServed();
         }
-        if (collector.isDisputed() || (isDone && collector.isAudited())) {
+        if (collector.isDisputed()) {
             askAll(envelope);
+        } else if (isDone && collector.isAudited()) {
+            awaitAll(envelope);
         }
         if (!isDone) {
             return Optional.empty();

@@ -59,6 +59,12 @@ final class InFlight<C> {
      */
     static final int LATE_ENVELOPES_MAX = 1_024;
 
+    /**
+     * A full window makes later operations share an envelope, which those with a receipt cannot do. So this many of their small
+     * envelopes share one place in the window. Otherwise a client with many callers would keep the group's batches small.
+     */
+    static final int RECEIPTS_PER_PLACE = 16;
+
     private final TreeMap<Long, OutgoingEnvelope<C>> awaited = new TreeMap<>();
     private final TreeMap<Long, Answered> answered = new TreeMap<>();
 
@@ -74,6 +80,9 @@ final class InFlight<C> {
 
     /** The operations of those envelopes. */
     private int operationsInFlight;
+
+    /** How many of those envelopes are small, and were sent for a receipt. */
+    private int receiptsInFlight;
 
     /** Gives up an envelope in flight if it has waited too long. */
     boolean takeTimeout(OutgoingEnvelope<C> envelope, long nowMicros, long timeoutMicros) {
@@ -91,6 +100,7 @@ final class InFlight<C> {
     private void count(OutgoingEnvelope<C> envelope, int change) {
         inFlight += change;
         operationsInFlight += change * envelope.operations.size();
+        receiptsInFlight += envelope.sharesPlace ? change : 0;
     }
 
     void sentToLeader(OutgoingEnvelope<C> envelope) {
@@ -148,6 +158,11 @@ final class InFlight<C> {
 
     int inFlight() {
         return inFlight;
+    }
+
+    /** The places of the window that are full. */
+    int places() {
+        return inFlight - receiptsInFlight + receiptsInFlight / RECEIPTS_PER_PLACE;
     }
 
     int operationsInFlight() {
@@ -312,6 +327,7 @@ final class InFlight<C> {
         atLeaderOnly.clear();
         inFlight = 0;
         operationsInFlight = 0;
+        receiptsInFlight = 0;
     }
 
     /**
@@ -330,6 +346,7 @@ final class InFlight<C> {
         private final long firstOperation;
         private final ReplyCollector collector;
         private final List<Asked<C>> operations;
+        private final boolean sharesPlace;
         private long signedAtMicros;
         private long sentMicros;
         private long nextRetryMicros;
@@ -356,6 +373,8 @@ final class InFlight<C> {
             this.firstOperation = firstOperation;
             this.operations = new ArrayList<>(operations);
             this.collector = collector;
+            this.sharesPlace = bytes.size() <= Routing.OPERATION_BYTES_MAX
+                    && operations.stream().anyMatch(Asked::wantsReceipt);
             for (Asked<C> asked : operations) {
                 earliestMicros = Math.min(earliestMicros, asked.deadlineMicros());
                 abandoned |= asked.isAbandoned();

@@ -28,6 +28,7 @@ final class ReceiptCollector<C> {
     private final ReplicaKeys io;
     private final Map<Integer, Signed> byReplica = new TreeMap<>();
     private int signers;
+    private boolean isComplete;
 
     ReceiptCollector(ByteString envelope, C caller, ReplicaKeys io) {
         this.envelope = envelope;
@@ -45,10 +46,11 @@ final class ReceiptCollector<C> {
         return signers;
     }
 
-    /** Takes any answer of a replica, and returns the receipt's parts if a quorum now agrees with it. */
+    /** Takes any answer of a replica, and returns the receipt's parts if a quorum agrees with it for the first time. */
     Optional<ClientEffect<C>> add(int replicaId, SignedReply reply, EnvelopeAnswer answer) {
         Configuration keys = io.configuration();
-        Optional<Signed> signed = answer.replies().size() == 1 ? read(replicaId, reply, keys) : Optional.empty();
+        Optional<Signed> signed =
+                !isComplete && answer.replies().size() == 1 ? read(replicaId, reply, keys) : Optional.empty();
         if (signed.isEmpty()) {
             return Optional.empty();
         }
@@ -65,6 +67,7 @@ final class ReceiptCollector<C> {
         if (agreeing.size() < keys.size().quorum()) {
             return Optional.empty();
         }
+        isComplete = true;
         Reply result = answer.replies().get(0);
         return Optional.of(new ClientEffect.Attested<>(
                 caller, result, added.entry.sequence(), CoseReceipt.fileParts(envelope, added.entry, agreeing)));

@@ -140,11 +140,7 @@ final class ReplicaChoice {
 
     /** The routing of the next envelope. It goes to all if the leader has missed envelopes or is out of reach, or the group is slower than the longest wait. */
     Routing next(long nowMicros) {
-        if (envelopesUntilTry > 0) {
-            envelopesUntilTry--;
-            return toAll();
-        }
-        if (!configuration.votes(leader) || !isLinked.test(leader) || roundTripMicros >= waitMaxMicros) {
+        if (!takeTryAtLeader()) {
             return toAll();
         }
         List<Integer> candidates = new ArrayList<>(configuration.voters());
@@ -167,6 +163,21 @@ final class ReplicaChoice {
             repliers.set(candidates.get(turn));
         }
         return Routing.toLeader(client, leader, repliers);
+    }
+
+    /** As {@link #next}, for an envelope that needs the answers of a quorum. All voters are to answer. */
+    Routing nextNamingAll() {
+        BitSet repliers = new BitSet();
+        configuration.voters().forEach(repliers::set);
+        return takeTryAtLeader() ? Routing.toLeader(client, leader, repliers) : toAll();
+    }
+
+    private boolean takeTryAtLeader() {
+        if (envelopesUntilTry > 0) {
+            envelopesUntilTry--;
+            return false;
+        }
+        return configuration.votes(leader) && isLinked.test(leader) && roundTripMicros < waitMaxMicros;
     }
 
     /** The runners of the next query: the f+1 candidates with the least debt, and equal ones in turn. All voters if too few are linked. */

@@ -61,7 +61,7 @@ class ClientRoutingTest {
         io.verifications = 0;
     }
 
-    private record Sent(long number, OptionalInt leader, List<Integer> named) {}
+    private record Sent(long number, OptionalInt leader, List<Integer> named, ByteString envelope) {}
 
     private Sent send() {
         return send(1);
@@ -69,6 +69,23 @@ class ClientRoutingTest {
 
     private Sent send(int bytes) {
         core.add(new RequestedOperation(1, ByteString.copyFrom(new byte[bytes])), "caller", nowMicros + 15_000_000);
+        return flush();
+    }
+
+    private Sent sendForReceipt() {
+        core.addForReceipt(new RequestedOperation(1, ByteString.EMPTY), "caller", nowMicros + 15_000_000);
+        return flush();
+    }
+
+    /** Returns the number of receipts that this replica's answer completes. */
+    private long attest(Sent sent, int replica) {
+        ByteString leaf = Replies.reply(ALICE.id(), sent.number, "true");
+        core.receive(replica, Replies.executed(replica, sent.number, sent.envelope, leaf), nowMicros);
+        assertEquals(List.of(), asked());
+        return effects.stream().filter(ClientEffect.Attested.class::isInstance).count();
+    }
+
+    private Sent flush() {
         core.flush(nowMicros);
         take();
         ClientEffect.Send<String> send = (ClientEffect.Send<String>) effects.get(effects.size() - 1);
@@ -80,7 +97,8 @@ class ClientRoutingTest {
         return new Sent(
                 send.firstOperation(),
                 send.recipients().stream().mapToInt(replica -> replica).findFirst(),
-                named);
+                named,
+                send.envelope());
     }
 
     private void answer(Sent sent, int replica, String result) {
@@ -257,6 +275,39 @@ class ClientRoutingTest {
         assertEquals(allBut(sent.named), others);
         others.forEach(replica -> answer(sent, replica, "true"));
         assertEquals(4, io.verifications);
+    }
+
+    @Test
+    void aReceiptTakesOneRequestToTheLeaderAndTheAnswersOfAQuorum() {
+        Sent sent = sendForReceipt();
+
+        assertEquals(OptionalInt.of(0), sent.leader);
+        assertEquals(ALL, sent.named);
+        assertEquals(
+                List.of(0L, 0L, 1L, 0L),
+                ALL.stream().map(replica -> attest(sent, replica)).toList());
+    }
+
+    @Test
+    void aSilentLeaderCostsAReceiptOneShortWait() {
+        Sent sent = sendForReceipt();
+        nowMicros += ReplicaChoice.WAIT_MIN_MICROS;
+
+        core.tick(nowMicros);
+
+        assertEquals(ALL, asked());
+        assertEquals(List.of(0L, 0L, 1L), List.of(attest(sent, 1), attest(sent, 2), attest(sent, 3)));
+    }
+
+    @Test
+    void anAnswerAfterTheReceiptIsStillAudited() {
+        Sent sent = sendForReceipt();
+        List.of(0, 1, 2).forEach(replica -> attest(sent, replica));
+
+        answerUnsigned(sent, 3);
+
+        take();
+        assertTrue(effects.stream().anyMatch(ClientEffect.Unasked.class::isInstance));
     }
 
     @Test

@@ -46,6 +46,20 @@ public final class Replies {
         List<BatchOutcome.Answer> answers = List.of(leaves).stream()
                 .map(each -> new BatchOutcome.Answer(Optional.empty(), Optional.empty(), each))
                 .toList();
+        return signed(replica, sequence, leaf, answers);
+    }
+
+    /** A replica's signed claim that a batch has executed this envelope, as a receipt needs it. */
+    static SignedReply executed(int replica, long sequence, ByteString envelope, ByteString leaf) {
+        ByteString request = Digest.of(envelope).bytes();
+        return signed(
+                replica,
+                sequence,
+                0,
+                List.of(new BatchOutcome.Answer(Optional.empty(), Optional.empty(), leaf, request, 1)));
+    }
+
+    private static SignedReply signed(int replica, long sequence, int leaf, List<BatchOutcome.Answer> answers) {
         Digest head = Digest.hasher().add(sequence).digest();
         BatchOutcome execution =
                 new BatchOutcome(sequence, head, answers, BatchOutcome.tree(GENESIS.groupId(), sequence, answers));
