@@ -89,8 +89,8 @@ public final class ClientCore<C> {
     /**
      * The settings for batching operations into envelopes, and for timeouts.
      *
-     * @param envelopesInFlight further operations wait, and gather, while this many envelopes are unanswered. Small ones
-     *     for a receipt count as a fraction
+     * @param envelopesInFlight further operations wait, and gather, while this many envelopes are unanswered. Small
+     *     ones for a receipt count as a fraction
      * @param envelopeOperations an envelope with this many operations is full
      * @param envelopeBytes an envelope with this many bytes of payload is full
      * @param retryMicros the time until an unanswered envelope is first resent
@@ -500,7 +500,9 @@ public final class ClientCore<C> {
         }
     }
 
-    /** Awaits every replica's answer to an envelope that has been executed. If it names them all, they answer unasked. */
+    /**
+     * Awaits every replica's answer to an envelope that has been executed. If it names them all, they answer unasked.
+     */
     private void awaitAll(OutgoingEnvelope<C> envelope) {
         if (configuration.voters().stream().allMatch(envelope::names)) {
             var _ = sent.sentToAll(envelope);

@@ -60,8 +60,9 @@ final class InFlight<C> {
     static final int LATE_ENVELOPES_MAX = 1_024;
 
     /**
-     * A full window makes later operations share an envelope, which those with a receipt cannot do. So this many of their small
-     * envelopes share one place in the window. Otherwise a client with many callers would keep the group's batches small.
+     * A full window makes later operations share an envelope, which those with a receipt cannot do. So this many of
+     * their small envelopes share one place in the window. Otherwise a client with many callers would keep the group's
+     * batches small.
      */
     static final int RECEIPTS_PER_PLACE = 16;
 
