@@ -117,11 +117,15 @@ class RecoveryScenariosTest {
     @Tag("full")
     void aReplicaCatchesUpWhileTheOthersGoOn() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
+            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 500)).cutOff(3, 2_000, 200_000);
             cluster.runUntil(1_000_000);
             assertTrue(cluster.restored(3) > 0, () -> "it was not behind: " + cluster);
-            assertTrue(cluster.executed(3) > 200, "it stayed behind under load: " + cluster);
+            long executed = cluster.executed(0);
+            assertTrue(
+                    executed - cluster.executed(3) <= TestCluster.SETTINGS.window(),
+                    "it stayed behind under load: " + cluster);
             cluster.runOn().settle().holds();
+            assertTrue(cluster.executed(0) > executed + TestCluster.SETTINGS.window(), "the load had ended early");
         }
     }
 

@@ -29,16 +29,13 @@ final class Proposer {
      */
     static final long AHEAD_BYTES_MAX = 64L << 20;
 
-    /** With a shorter round trip, a round's time is mostly work. More batches would then only slow the group. */
-    private static final long PACED_ROUND_TRIP_MICROS = 8_000;
-
     private final OrderState state;
     private final RequestAdmission requestAdmission;
     private final Voting voting;
     private final LeaderChange leaderChange;
     private final LeaderTerm term;
+    private final BatchPacing pacing;
     private Slot lastProposed;
-    private long proposedMicros;
     private long heldUntilMicros = Long.MAX_VALUE;
 
     Proposer(
@@ -52,6 +49,7 @@ final class Proposer {
         this.requestAdmission = requestAdmission;
         this.voting = voting;
         this.leaderChange = leaderChange;
+        this.pacing = new BatchPacing(state);
         this.lastProposed = state.slot(0);
     }
 
@@ -87,36 +85,15 @@ final class Proposer {
         }
     }
 
-    /**
-     * Each decision has a fixed cost, so batches grow under load. The next one waits until it is full, or as large as the
-     * undecided ones together. An idle leader never waits.
-     */
     private boolean isDue(long sequence) {
-        if (!state.settings.shortcuts().growsBatches()) {
-            return true;
-        }
-        int undecided = 0;
-        for (ConsensusInstance instance : state.instances.after(state.instances.executed())) {
-            if (!instance.isDecided()) {
-                undecided += instance.proposal(state.regencies.installed())
-                        .flatMap(own -> instance.batch(own.digest()))
-                        .orElse(Batch.EMPTY)
-                        .envelopes()
-                        .size();
-            }
-        }
-        boolean isDue =
-                state.pool.fillsBatchOf(undecided) || mustBeFilled(sequence) || state.nowMicros >= pacedMicros();
-        heldUntilMicros = !isDue && state.pool.fillsBatchOf(1) ? pacedMicros() : Long.MAX_VALUE;
+        long dueMicros = pacing.dueMicros();
+        boolean isDue = state.nowMicros >= dueMicros || mustBeFilled(sequence);
+        heldUntilMicros = !isDue && state.pool.fillsBatchOf(1) ? dueMicros : Long.MAX_VALUE;
         return isDue;
     }
 
-    /** Across a distance, a batch waits no longer than it takes to spread the window over the three delays of a round. */
-    private long pacedMicros() {
-        long roundTripMicros = state.roundTrips.toQuorumMicros();
-        return roundTripMicros < PACED_ROUND_TRIP_MICROS
-                ? Long.MAX_VALUE
-                : proposedMicros + 3 * roundTripMicros / 2 / Math.max(1, state.settings.window() - 1);
+    void onExecuted(Event.Executed done, Batch batch) {
+        pacing.onExecuted(done, batch);
     }
 
     /** The time at which a batch that is held back becomes due. */
@@ -151,7 +128,7 @@ final class Proposer {
 
     private void propose(long sequence, Batch batch) {
         lastProposed = state.slot(sequence);
-        proposedMicros = state.nowMicros;
+        pacing.onProposed(lastProposed);
         state.beginToLead();
         Vote vote = state.sign(SignedKind.PROPOSE, lastProposed, batch.digest());
         ConsensusInstance instance = state.instances.at(sequence);
