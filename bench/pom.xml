@@ -33,6 +33,10 @@
         </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
+            <artifactId>bft-http</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
             <artifactId>simulator</artifactId>
         </dependency>
         <dependency>

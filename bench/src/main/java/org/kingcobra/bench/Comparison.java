@@ -56,13 +56,14 @@ public final class Comparison implements AutoCloseable {
         RATIS,
         JRAFT,
         BFTSMART,
+        BFTSMART_SIGNED,
         ACTIVEMQ,
         OTHER,
         KINGCOBRA;
 
         @Override
         public String toString() {
-            return name().toLowerCase(Locale.ROOT);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -132,25 +133,31 @@ public final class Comparison implements AutoCloseable {
         List<BenchRow> rows = new ArrayList<>();
         for (boolean isSynced : List.of(true, false)) {
             for (int clients : clientCounts()) {
-                String row = (isSynced ? "fsync-" : "nosync-") + clients;
-                List<Candidate> all = new ArrayList<>();
-                all.add(new Candidate(Rival.RATIS, row, GroupSpec.of(Kind.RATIS, isSynced), Traffic.CLOSED));
-                all.add(new Candidate(Rival.JRAFT, row, GroupSpec.of(Kind.JRAFT, isSynced), Traffic.CLOSED));
-                if (!isSynced) { // The artifact cannot restart from its log, so it runs without one.
-                    all.add(new Candidate(Rival.BFTSMART, row, GroupSpec.of(Kind.BFTSMART, false), Traffic.CLOSED));
-                }
-                all.addAll(
-                        builds(build -> new Candidate(build, row, GroupSpec.of(Kind.TLS, isSynced), Traffic.CLOSED)));
-                rows.addAll(contest(
-                        "sockets, " + (isSynced ? "with" : "without") + " fsync, " + waiting(clients), clients, all));
+                rows.addAll(peers(isSynced, Traffic.CLOSED, clients));
             }
+            rows.addAll(peers(isSynced, Traffic.SHARED, CLIENTS_MAX));
             stopGroups();
         }
-        Stream.of(Rival.RATIS, Rival.JRAFT, Rival.BFTSMART)
+        Stream.of(Rival.RATIS, Rival.JRAFT, Rival.BFTSMART, Rival.BFTSMART_SIGNED)
                 .filter(jvms::containsKey)
                 .map(jvms::remove)
                 .forEach(BenchJvm::close);
         return rows;
+    }
+
+    private List<BenchRow> peers(boolean isSynced, Traffic traffic, int clients) {
+        boolean isShared = traffic == Traffic.SHARED;
+        String row = (isSynced ? "fsync-" : "nosync-") + (isShared ? "shared" : String.valueOf(clients));
+        BiFunction<Rival, Kind, Candidate> of =
+                (rival, kind) -> new Candidate(rival, row, GroupSpec.of(kind, isSynced), traffic);
+        List<Candidate> all = new ArrayList<>(List.of(of.apply(Rival.RATIS, Kind.RATIS), of.apply(Rival.JRAFT, Kind.JRAFT)));
+        if (!isSynced) { // The artifact cannot restart from its log, so it runs without one.
+            all.add(of.apply(Rival.BFTSMART, Kind.BFTSMART));
+            all.add(of.apply(Rival.BFTSMART_SIGNED, Kind.BFTSMART_SIGNED));
+        }
+        all.addAll(builds(build -> of.apply(build, Kind.TLS)));
+        String load = isShared ? clients + " threads on one client" : waiting(clients);
+        return contest("sockets, " + (isSynced ? "with" : "without") + " fsync, " + load, clients, all);
     }
 
     /** Typed calls and payments of many threads through one client. */
@@ -216,6 +223,11 @@ public final class Comparison implements AutoCloseable {
         benchRun.note(withTarget.apply(Figure.of(name + ", median", ratio.median(), unit)));
         benchRun.note(Figure.of(name + ", lowest", ratio.min(), unit));
         benchRun.note(Figure.of(name + ", highest", ratio.max(), unit));
+    }
+
+    /** Whole jobs through each door. */
+    List<BenchRow> features() {
+        return new FeatureSection(benchRun, settings).run();
     }
 
     /** Many operations in flight, without sockets or files. */
@@ -335,7 +347,7 @@ public final class Comparison implements AutoCloseable {
         return switch (rival) {
             case RATIS, JRAFT, ACTIVEMQ -> ClassPaths.peers(settings.notices());
             case OTHER -> settings.other().orElseThrow();
-            case BFTSMART, KINGCOBRA -> ClassPaths.own();
+            case BFTSMART, BFTSMART_SIGNED, KINGCOBRA -> ClassPaths.own();
         };
     }
 

@@ -1,9 +1,12 @@
 package org.kingcobra.bench;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kingcobra.bench.features.FeatureRow;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bft.Durability;
 
@@ -12,9 +15,10 @@ public enum Section {
     SUMMARY("(other|kingcobra)-tls-(1|4|16|64)|kingcobra-(crash|timely-rotation|slow-rotation)"),
     PAYMENTS("ours-payments"),
     FUSE("fuse-10{1,3}"),
-    PEERS("(ratis|jraft|other|kingcobra)-(fsync|nosync)-(1|4|16|64)|bftsmart-nosync-(1|4|16|64)"),
+    PEERS("((ratis|jraft|other|kingcobra)-(fsync|nosync)|bftsmart(-signed)?-nosync)-(1|4|16|64|shared)"),
     APPLICATION("(other|kingcobra)-app-(transfer|query|pay|distant)"),
     REQUESTS("kingcobra-market-pay|(other|kingcobra)-market-request|(activemq|kingcobra)-items"),
+    FEATURES(FeatureRow.all().flatMap(row -> row.selectors().stream()).collect(Collectors.joining("|"))),
     EMBEDDED("(other|kingcobra)-single"),
     SLOW_LEADER("(other|kingcobra)-(timely|slow)-(1|64)"),
     SIZES("(other|kingcobra)-n(4|7|10|16)-(0|20)ms-(1|64)"),
@@ -37,7 +41,7 @@ public enum Section {
 
     /** Whether it runs in JVMs of its own, so that another build can take part. */
     public boolean isComparison() {
-        return acceptsService() || this == PEERS || this == APPLICATION || this == REQUESTS || this == EMBEDDED;
+        return acceptsService() || EnumSet.of(PEERS, APPLICATION, REQUESTS, FEATURES, EMBEDDED).contains(this);
     }
 
     /** Whether its groups run any {@code MeasuredService}. */
@@ -56,6 +60,7 @@ public enum Section {
             case PEERS -> comparison.peers();
             case APPLICATION -> comparison.application();
             case REQUESTS -> comparison.requests();
+            case FEATURES -> comparison.features();
             case EMBEDDED -> comparison.embedded();
             case SLOW_LEADER -> comparison.slowLeaders();
             case SIZES -> comparison.sizes();

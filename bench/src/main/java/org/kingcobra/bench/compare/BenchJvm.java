@@ -81,7 +81,7 @@ public final class BenchJvm implements AutoCloseable {
             throw new LoadFailedException("its JVM sent a malformed result: " + e, e);
         } finally {
             if (hasFailed) {
-                process.destroyForcibly();
+                kill();
             }
         }
     }
@@ -96,7 +96,7 @@ public final class BenchJvm implements AutoCloseable {
                 .completeOnTimeout(false, nanos + OVERTIME_NANOS_MAX, TimeUnit.NANOSECONDS);
         var _ = isAnswered.thenAccept(inTime -> {
             if (!inTime) {
-                process.destroyForcibly();
+                kill();
             }
         });
         try {
@@ -139,8 +139,15 @@ public final class BenchJvm implements AutoCloseable {
         end();
     }
 
+    /** Also ends the programs that the JVM has started, such as a gateway. */
+    private void kill() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+    }
+
     private void end() {
-        process.destroyForcibly().onExit().join();
+        kill();
+        process.onExit().join();
         folder.close();
     }
 }

@@ -17,7 +17,8 @@ import org.kingcobra.bench.measure.Load;
  * {@code GROUP TRAFFIC CLIENTS NANOS} runs one window, and starts the group if necessary. {@code stop} stops all groups.
  */
 public final class BenchJvmMain {
-    static final String STOP = "stop";
+    /** The request to stop all groups. */
+    public static final String STOP = "stop";
     static final String DONE = "kingcobra-done ";
     static final String FAILED = "kingcobra-failed ";
 
@@ -50,6 +51,7 @@ public final class BenchJvmMain {
             answers.println(answer(handler, request));
             answers.flush();
         }
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
         Runtime.getRuntime().halt(0); // Threads of a peer would keep the JVM alive.
     }
 
@@ -83,7 +85,7 @@ public final class BenchJvmMain {
             case APPLICATION -> new ApplicationGroup(spec, folder);
             case MARKET -> new MarketGroup(spec, folder);
             case ACTIVEMQ -> PeerGroup.activeMq(folder);
-            case BFTSMART -> PeerGroup.bftsmart();
+            case BFTSMART, BFTSMART_SIGNED -> PeerGroup.bftsmart(spec);
             case RATIS -> PeerGroup.raft("RatisGroup", spec, folder);
             case JRAFT -> PeerGroup.raft("JraftGroup", spec, folder);
             default -> new KingCobraGroup(spec, MeasuredService.parse(serviceOptions), folder);

@@ -28,6 +28,7 @@ import site.ycsb.DB;
 /** The class paths of the measured systems. */
 public final class ClassPaths {
     private static final String PEERS = "bench/peers";
+    private static final String DOORS = "bench/doors";
 
     private ClassPaths() {}
 
@@ -72,34 +73,54 @@ public final class ClassPaths {
                 + Files.readString(built.resolve("dependencies.classpath")).strip();
     }
 
+    /** The checkout in which a class was built. */
+    public static Path checkoutOf(Class<?> type) {
+        return Stream.iterate(locationOf(type), Objects::nonNull, Path::getParent)
+                .filter(folder -> Files.exists(folder.resolve(PEERS + "/pom.xml")))
+                .findFirst()
+                .orElseThrow(() ->
+                        new LoadFailedException("the sources are missing: run './kingcobra bench' in a checkout"));
+    }
+
     /** Ratis, SOFAJRaft and ActiveMQ, without our library. Builds {@code bench/peers} first if its sources have changed. */
     public static String peers(Consumer<String> notices) {
-        Path module = Stream.iterate(locationOf(ClassPaths.class), Objects::nonNull, Path::getParent)
-                .map(folder -> folder.resolve(PEERS))
-                .filter(folder -> Files.exists(folder.resolve("pom.xml")))
-                .findFirst()
-                .orElseThrow(() -> new LoadFailedException(
-                        "the sources are missing in " + PEERS + ": run './kingcobra bench' in a checkout"));
-        Path target = module.resolve("target");
-        Path jars = target.resolve("peers.classpath");
+        return Stream.of(
+                        built(List.of(PEERS), "target", List.of("-f", PEERS), notices),
+                        locationOf(Histogram.class),
+                        locationOf(DB.class),
+                        locationOf(Throwables.class))
+                .map(Object::toString)
+                .collect(joining(File.pathSeparator));
+    }
+
+    /** The adapters in {@code bench/doors} with their libraries, to follow the class path of a build. */
+    public static String doors(Consumer<String> notices) {
+        return built(
+                List.of(DOORS, "bft-core/spring-boot"),
+                "target/quick",
+                List.of("-Pquick,doors", "-pl", DOORS, "-am"),
+                notices);
+    }
+
+    /** The class path of the first module, which is built again after a change to any of the modules. */
+    private static String built(List<String> modules, String output, List<String> options, Consumer<String> notices) {
+        Path checkout = checkoutOf(ClassPaths.class);
+        String module = modules.getFirst();
+        Path target = checkout.resolve(module).resolve(output);
+        Path jars = target.resolve(Path.of(module).getFileName() + ".classpath");
         try {
             Files.createDirectories(target);
             try (FileChannel lock = FileChannel.open(
                     target.resolve("build.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 var _ = lock.lock();
-                if (isStale(module, jars)) {
-                    notices.accept("building " + PEERS + ", which downloads about 100 MB once");
-                    build(module, jars);
+                for (String each : modules) {
+                    if (isStale(checkout.resolve(each), jars)) {
+                        notices.accept("building " + module + ", which downloads up to 100 MB once");
+                        build(checkout, options, jars);
+                    }
                 }
             }
-            return Stream.of(
-                            target.resolve("classes"),
-                            Files.readString(jars).strip(),
-                            locationOf(Histogram.class),
-                            locationOf(DB.class),
-                            locationOf(Throwables.class))
-                    .map(Object::toString)
-                    .collect(joining(File.pathSeparator));
+            return target.resolve("classes") + File.pathSeparator + Files.readString(jars).strip();
         } catch (IOException e) {
             throw new LoadFailedException("cannot build " + module + " with 'mvn' from the PATH: " + e.getMessage(), e);
         }
@@ -120,11 +141,13 @@ public final class ClassPaths {
     }
 
     /** Maven writes the list of jars last, so an interrupted build is repeated. */
-    private static void build(Path module, Path jars) throws IOException {
+    private static void build(Path checkout, List<String> options, Path jars) throws IOException {
         Files.deleteIfExists(jars);
         Path log = jars.resolveSibling("build.log");
-        Process maven = new ProcessBuilder("mvn", "-B", "-ntp", "process-classes")
-                .directory(module.toFile())
+        List<String> command = new ArrayList<>(List.of("mvn", "-B", "-ntp", "process-classes"));
+        command.addAll(options);
+        Process maven = new ProcessBuilder(command)
+                .directory(checkout.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -135,7 +158,7 @@ public final class ClassPaths {
 
     /** Copies the packages of the harness alone: the jar that holds them would hide other classes of another build. */
     static void copyHarness(Path to) throws IOException {
-        copyPackages(locationOf(ClassPaths.class), List.of("compare", "measure", "peer", "ycsb"), to);
+        copyPackages(locationOf(ClassPaths.class), List.of("compare", "features", "measure", "peer", "ycsb"), to);
         copyPackages(locationOf(LoadFailedException.class), List.of("load/internal"), to);
     }
 
@@ -161,7 +184,8 @@ public final class ClassPaths {
         }
     }
 
-    private static Path locationOf(Class<?> type) {
+    /** The folder or the jar of a class. */
+    public static Path locationOf(Class<?> type) {
         try {
             return Path.of(
                     type.getProtectionDomain().getCodeSource().getLocation().toURI());

@@ -23,6 +23,8 @@ public record GroupSpec(Kind kind, int replicas, boolean isSynced, int linkMilli
         /** As {@link #EMBEDDED}, but the links delay the proposals of the first leader. */
         SLOW_LEADER,
         BFTSMART,
+        /** As {@link #BFTSMART}, but each client signs its requests. */
+        BFTSMART_SIGNED,
         RATIS,
         JRAFT,
         /** One broker with a persistent queue. */

@@ -15,6 +15,7 @@ import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
@@ -64,11 +65,10 @@ final class KingCobraGroup implements MeasuredGroup {
     public Load load(Traffic traffic, int clients) {
         return switch (traffic) {
             case CLOSED -> closedLoop(clients);
+            case SHARED -> shared(clients);
             case ROTATION -> rotation(clients);
             case LEADER_CRASH -> {
-                if (!(hosting instanceof TlsGroup group)) {
-                    throw new IllegalArgumentException("expected a group with TLS for " + traffic);
-                }
+                TlsGroup group = tlsGroup(traffic);
                 ClosedLoop loop = closedLoop(clients);
                 yield nanos -> crashLeader(group, loop);
             }
@@ -91,6 +91,20 @@ final class KingCobraGroup implements MeasuredGroup {
             operations.add(operation);
         }
         return new ClosedLoop(clients, client -> operations.get(client).run());
+    }
+
+    /** The client has its default options, so it signs the operations that wait together. */
+    private Load shared(int threads) {
+        Client client = Clients.connect(tlsGroup(Traffic.SHARED).config(), Identities.generate());
+        connected.add(client);
+        return ClosedLoop.of(threads, () -> service.operation().apply(client));
+    }
+
+    private TlsGroup tlsGroup(Traffic traffic) {
+        if (hosting instanceof TlsGroup group) {
+            return group;
+        }
+        throw new IllegalArgumentException("expected a group with TLS for " + traffic);
     }
 
     private Load rotation(int clients) {

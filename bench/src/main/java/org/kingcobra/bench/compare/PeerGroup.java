@@ -18,17 +18,25 @@ import org.kingcobra.bench.peer.LoopbackPorts;
 /** A group of another library, which replicates a {@link ValueTable}, or a broker with one queue. */
 final class PeerGroup implements MeasuredGroup {
     private final Supplier<UnaryOperator<byte[]>> connect;
+    private final Supplier<UnaryOperator<byte[]>> connectShared;
     private final AutoCloseable group;
     private final List<Runnable> operations = new ArrayList<>();
 
     private PeerGroup(Supplier<UnaryOperator<byte[]>> connect, AutoCloseable group) {
+        this(connect, connect, group);
+    }
+
+    private PeerGroup(
+            Supplier<UnaryOperator<byte[]>> connect, Supplier<UnaryOperator<byte[]>> connectShared, AutoCloseable group) {
         this.connect = connect;
+        this.connectShared = connectShared;
         this.group = group;
     }
 
-    static PeerGroup bftsmart() {
-        BareGroup group = BareGroup.start(ValueTable::new);
-        return new PeerGroup(group::connect, () -> {}); // Its JVM measures no other group, and is killed afterwards.
+    static PeerGroup bftsmart(GroupSpec spec) {
+        BareGroup group = BareGroup.start(ValueTable::new, spec.kind() == GroupSpec.Kind.BFTSMART_SIGNED);
+        // Its JVM measures no other group, and is killed afterwards.
+        return new PeerGroup(group::connect, group::connectShared, () -> {});
     }
 
     /** Starts a class of {@code bench/peers}. The two modules share only types of the JDK; its package-info has the contract. */
@@ -70,6 +78,9 @@ final class PeerGroup implements MeasuredGroup {
                         var _ = producers.get(producer).apply(item);
                     },
                     consumed);
+        } else if (traffic == Traffic.SHARED) {
+            UnaryOperator<byte[]> client = connectShared.get();
+            return ClosedLoop.of(clients, () -> ValueTable.putting(client));
         } else if (traffic != Traffic.CLOSED) {
             throw new LoadFailedException("expected a closed loop for a peer, got " + traffic);
         }

@@ -25,19 +25,26 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
     private static final Duration READY_TIME_MAX = Duration.ofMinutes(2);
 
     private final GroupConfig config;
-    private final ReplicaOptions options;
+    private final Durability durability;
+    private final ReplicaOptions ofFirstReplica;
     private final Mount[] mounts;
     private final List<Integer> listening;
     private final Optional<DelayRelay> relay;
     private final List<ReplicaServer> servers = new ArrayList<>();
 
     public TlsGroup(GroupSpec spec, Path folder, Mount... mounts) {
+        this(spec, folder, ReplicaOptions.DEFAULT, mounts);
+    }
+
+    /** The first replica has options of its own, such as a history folder. */
+    public TlsGroup(GroupSpec spec, Path folder, ReplicaOptions ofFirstReplica, Mount... mounts) {
+        this.ofFirstReplica = ofFirstReplica;
         int n = spec.replicas();
         List<Integer> ports = LoopbackPorts.free(2 * n);
         this.mounts = mounts;
         this.config = openGroup(
                 folder, ports.subList(0, n).stream().map(TlsGroup::address).toList());
-        this.options = ReplicaOptions.DEFAULT.withDurability(spec.isSynced() ? Durability.DURABLE : Durability.ASYNC);
+        this.durability = spec.isSynced() ? Durability.DURABLE : Durability.ASYNC;
         this.relay = spec.linkMillis() == 0 ? Optional.empty() : Optional.of(new DelayRelay(spec.linkMillis()));
         this.listening = relay.isPresent() ? ports.subList(n, 2 * n) : ports.subList(0, n);
         for (int id = 0; id < n; id++) {
@@ -68,6 +75,7 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
     }
 
     private ReplicaServer join(int id) {
+        ReplicaOptions options = (id == 0 ? ofFirstReplica : ReplicaOptions.DEFAULT).withDurability(durability);
         return Replicas.join(config, id, options.withListen(address(listening.get(id))), mounts);
     }
 

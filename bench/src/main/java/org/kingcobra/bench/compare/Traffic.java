@@ -1,9 +1,11 @@
 package org.kingcobra.bench.compare;
 
-/** The load that the clients of a group send during one window. The replicated peers support only {@link #CLOSED}. */
+/** The load that the clients of a group send during one window. The replicated peers support only the first two. */
 public enum Traffic {
     /** Each client waits for its answer before it sends again. */
     CLOSED,
+    /** As {@link #CLOSED}, but all threads share one client. */
+    SHARED,
     /** As {@link #CLOSED}, from one change of the leader until each replica has led once. */
     ROTATION,
     /** As {@link #CLOSED}, until the leader has crashed and the group answers again. The leader then restarts. */

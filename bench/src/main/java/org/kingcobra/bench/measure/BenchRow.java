@@ -14,6 +14,7 @@ import org.HdrHistogram.Histogram;
  * @param name lower-case words joined by hyphens, unique in a report
  * @param title the description in the report
  * @param unit the counted thing, in the plural
+ * @param cpuRatios of the CPU time for one operation, without the JIT compiler
  * @param parameters the load's own parameters by name, if any
  */
 public record BenchRow(
@@ -22,19 +23,29 @@ public record BenchRow(
         String unit,
         List<Window> windows,
         List<PeerRatio> ratios,
+        List<PeerRatio> cpuRatios,
         ImmutableMap<String, Integer> parameters) {
     public BenchRow {
         windows = List.copyOf(windows);
         ratios = List.copyOf(ratios);
+        cpuRatios = List.copyOf(cpuRatios);
     }
 
     /** A row without parameters. */
     public BenchRow(String name, String title, String unit, List<Window> windows, List<PeerRatio> ratios) {
-        this(name, title, unit, windows, ratios, ImmutableMap.of());
+        this(name, title, unit, windows, ratios, List.of(), ImmutableMap.of());
     }
 
     public BenchRow with(ImmutableMap<String, Integer> newParameters) {
-        return new BenchRow(name, title, unit, windows, ratios, newParameters);
+        return new BenchRow(name, title, unit, windows, ratios, cpuRatios, newParameters);
+    }
+
+    /** Returns a copy that compares its CPU time, and no rate, with rows that took turns with it. */
+    public BenchRow withCpuRatiosTo(List<BenchRow> peers) {
+        List<PeerRatio> costs = peers.stream()
+                .map(peer -> new PeerRatio(peer.name, Spread.ofWarmCpuRatios(windows, peer.windows)))
+                .toList();
+        return new BenchRow(name, title, unit, windows, List.of(), costs, parameters);
     }
 
     public Spread perSecond() {
@@ -86,9 +97,9 @@ public record BenchRow(
     public BenchRow against(String peer, double perSecond) {
         List<PeerRatio> more = new ArrayList<>(ratios);
         more.add(new PeerRatio(peer, perSecond().over(perSecond)));
-        return new BenchRow(name, title, unit, windows, more, parameters);
+        return new BenchRow(name, title, unit, windows, more, cpuRatios, parameters);
     }
 
-    /** The ratio of a row's rate to a peer's rate. */
+    /** The ratio of a row's rate or CPU time to that of a peer. */
     public record PeerRatio(String peer, Spread times) {}
 }

@@ -1,8 +1,11 @@
 package org.kingcobra.bench.measure;
 
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.HdrHistogram.AtomicHistogram;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 
@@ -13,6 +16,12 @@ import org.kingcobra.bench.load.internal.LoadFailedException;
  *     arrives
  */
 public record ClosedLoop(int clients, IntConsumer call) implements Load {
+
+    /** Each client repeats an operation of its own. */
+    public static ClosedLoop of(int clients, Supplier<Runnable> operations) {
+        List<Runnable> own = Stream.generate(operations).limit(clients).toList();
+        return new ClosedLoop(clients, client -> own.get(client).run());
+    }
 
     @Override
     public Window run(long nanos) {

@@ -38,6 +38,18 @@ public record Spread(double median, double min, double max) {
                 .toArray());
     }
 
+    /** As {@link #ofCpuRatios}, without the JIT compiler where its time is known. */
+    public static Spread ofWarmCpuRatios(List<Window> ours, List<Window> peers) {
+        return ofCpuRatios(withoutCompiler(ours), withoutCompiler(peers));
+    }
+
+    private static List<Window> withoutCompiler(List<Window> windows) {
+        return windows.stream()
+                .map(window -> window.withCpu(
+                        new CpuTime(window.cpu().nanos() - Math.max(0, window.cpu().compilerNanos()), 0)))
+                .toList();
+    }
+
     /** The clock of a process may not tick within a very short window. */
     private static double cpuNanosEach(Window window) {
         return Math.max(1, window.cpu().nanos()) / (double) window.operations();

@@ -10,7 +10,12 @@ public final class WarmUp {
 
     /** Runs windows until the JIT compiler takes less than a tenth of the CPU time or of one core, and 20 at most. */
     public static void run(InterleavedRuns.MeasuredSystem system, long windowNanos) {
-        for (int i = 0; i < WINDOWS_MAX; i++) {
+        run(system, windowNanos, WINDOWS_MAX);
+    }
+
+    /** The same with another limit. */
+    public static void run(InterleavedRuns.MeasuredSystem system, long windowNanos, int windowsMax) {
+        for (int i = 0; i < windowsMax; i++) {
             CpuTime cpu = system.measure(windowNanos).cpu();
             if (cpu.compilerNanos() >= 0
                     && cpu.compilerNanos() < COMPILER_SHARE_MAX * Math.max(cpu.nanos(), windowNanos)) {

@@ -17,6 +17,9 @@ public record WindowPlan(int windows, int windowMillis, int warmupMillis) {
     /** Long windows, for figures that will be quoted. */
     public static final WindowPlan LONG = new WindowPlan(7, 4_000, 5_000);
 
+    /** For the many rows of the table of features, whose windows last until a job is over. */
+    public static final WindowPlan JOBS = new WindowPlan(3, 200, 1_500);
+
     public WindowPlan {
         checkArgument(windows >= 1, "expected at least 1 window, got %s", windows);
         checkArgument(windowMillis >= 1, "expected windows of at least 1 ms, got %s", windowMillis);

@@ -1,16 +1,25 @@
 package org.kingcobra.bench.peer;
 
+import bftsmart.communication.client.ReplyListener;
 import bftsmart.reconfiguration.util.HostsConfig;
 import bftsmart.reconfiguration.views.MemoryBasedViewStorage;
 import bftsmart.tom.AsynchServiceProxy;
+import bftsmart.tom.RequestContext;
 import bftsmart.tom.ServiceReplica;
+import bftsmart.tom.core.messages.TOMMessage;
+import bftsmart.tom.core.messages.TOMMessageType;
 import bftsmart.tom.server.defaultservices.DefaultReplier;
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bench.load.internal.LoadFailedException;
@@ -18,7 +27,7 @@ import org.kingcobra.bft.internal.bftsmart.NoStateTransfer;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput;
 
 /**
- * Four replicas of the bare artifact in this process, without any KingCobra code: no guard, no signatures, no checks
+ * Four replicas of the bare artifact in this process, without any KingCobra code: no guard, and no checks
  * before execution. The artifact cannot end all its threads, so the group runs until its JVM ends.
  */
 public final class BareGroup {
@@ -33,15 +42,22 @@ public final class BareGroup {
 
     private final PeerThreads threads = new PeerThreads();
     private final HostsConfig hosts = freePorts();
-    private final PeerSettings settings = new PeerSettings(hosts);
+    private final PeerSettings settings;
     private int bundledClients;
 
-    private BareGroup() {}
+    private BareGroup(boolean areClientsSigned) {
+        settings = new PeerSettings(hosts, areClientsSigned);
+    }
 
     /** Starts the replicas, each with a service that maps a command to its answer. Returns when they can order. */
     public static BareGroup start(Supplier<UnaryOperator<byte[]>> services) {
+        return start(services, /* areClientsSigned= */ false);
+    }
+
+    /** With signed clients, each request carries an RSA signature, which each replica verifies. */
+    public static BareGroup start(Supplier<UnaryOperator<byte[]>> services, boolean areClientsSigned) {
         QuietOutput.install();
-        BareGroup group = new BareGroup();
+        BareGroup group = new BareGroup(areClientsSigned);
         group.bringUp(services);
         return group;
     }
@@ -101,10 +117,48 @@ public final class BareGroup {
 
     /** Connects one of the artifact's own clients. It waits for each answer, which is null after a timeout. */
     public UnaryOperator<byte[]> connect() {
+        return newProxy()::invokeOrdered;
+    }
+
+    /** Connects a client for many threads. The blocking call would admit one at a time, so it uses the asynchronous one. */
+    public UnaryOperator<byte[]> connectShared() {
+        AsynchServiceProxy proxy = newProxy();
+        return command -> {
+            Votes votes = new Votes();
+            int request;
+            synchronized (proxy) { // The replicas drop a request that overtakes another of its client.
+                request = proxy.invokeAsynchRequest(command, votes, TOMMessageType.ORDERED_REQUEST);
+            }
+            byte[] answer =
+                    votes.agreed.orTimeout(INVOKE_SECONDS_MAX, TimeUnit.SECONDS).join();
+            proxy.cleanAsynchRequest(request);
+            return answer;
+        };
+    }
+
+    /** Waits for f+1 equal replies. */
+    private static final class Votes implements ReplyListener {
+        private final CompletableFuture<byte[]> agreed = new CompletableFuture<>();
+        private final Multiset<ByteBuffer> replies = ConcurrentHashMultiset.create();
+
+        @Override
+        public void reset() {
+            replies.clear();
+        }
+
+        @Override
+        public void replyReceived(RequestContext context, TOMMessage reply) {
+            if (replies.add(ByteBuffer.wrap(reply.getContent()), 1) == (REPLICAS - 1) / 3) {
+                agreed.complete(reply.getContent());
+            }
+        }
+    }
+
+    private AsynchServiceProxy newProxy() {
         int id = FIRST_BUNDLED_CLIENT + bundledClients++;
         AsynchServiceProxy proxy = threads.call(
                 "connect a client", () -> new AsynchServiceProxy(settings.of(id), new MemoryBasedViewStorage()));
         proxy.setInvokeTimeout(INVOKE_SECONDS_MAX);
-        return proxy::invokeOrdered;
+        return proxy;
     }
 }

@@ -14,9 +14,11 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.FreshKeys;
 final class PeerSettings {
 
     private final HostsConfig hosts;
+    private final boolean areClientsSigned;
     private final OneKey keys = new OneKey();
 
-    PeerSettings(HostsConfig hosts) {
+    PeerSettings(HostsConfig hosts, boolean areClientsSigned) {
+        this.areClientsSigned = areClientsSigned;
         this.hosts = hosts;
     }
 
@@ -37,7 +39,7 @@ final class PeerSettings {
                 "system.numnettyworkers", "2",
                 "system.communication.useSenderThread", "true",
                 "system.communication.useMACs", "1",
-                "system.communication.useSignatures", "0",
+                "system.communication.useSignatures", areClientsSigned ? "1" : "0",
                 "system.communication.inQueueSize", "100000",
                 "system.communication.outQueueSize", "100000"));
         properties.putAll(Map.of(

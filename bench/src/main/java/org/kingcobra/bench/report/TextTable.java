@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Spread;
@@ -92,10 +93,11 @@ public final class TextTable {
                 decimal(row.latencyMillis(50)),
                 decimal(row.latencyMillis(99)),
                 bytes(row),
-                row.ratios().stream()
-                        .filter(ratio ->
-                                report.latencyRatio(row, ratio.peer(), 50).isEmpty())
-                        .map(TextTable::ratio)
+                Stream.concat(
+                                row.ratios().stream()
+                                        .filter(ratio -> report.latencyRatio(row, ratio.peer(), 50).isEmpty())
+                                        .map(TextTable::ratio),
+                                row.cpuRatios().stream().map(ratio -> "CPU " + ratio(ratio)))
                         .collect(Collectors.joining(", ")));
         for (PeerRatio ratio : row.ratios()) {
             report.latencyRatio(row, ratio.peer(), 50)

@@ -33,6 +33,13 @@ class SpreadTest {
     }
 
     @Test
+    void warmCpuRatiosLeaveOutTheCompilerWhereItsTimeIsKnown() {
+        List<Window> ours = List.of(Windows.of(10, 1).withCpu(new CpuTime(600, 200)));
+        List<Window> peers = List.of(Windows.of(20, 1).withCpu(new CpuTime(400, Window.NOT_MEASURED)));
+        assertEquals(new Spread(2, 2, 2), Spread.ofWarmCpuRatios(ours, peers));
+    }
+
+    @Test
     void windowsWithoutANeighborHaveNoRatio() {
         List<Window> two = List.of(Windows.of(1, 1), Windows.of(1, 1));
         assertThrows(IllegalArgumentException.class, () -> Spread.ofRatios(two, two.subList(0, 1)));

@@ -62,21 +62,22 @@ public final class BenchCommand extends Subcommand {
             names = "--window-millis",
             paramLabel = "M",
             description = "the length of each measurement window and of the warm-up, in milliseconds"
-                    + " (default: 4000 after a warm-up of 5000; with --quick, 800 after 1000)")
+                    + " (default: 4000 after a warm-up of 5000; with --quick, 800 after 1000; for features alone, 200 after 1500)")
     private @Nullable Integer windowMillis;
 
     @Option(
             names = "--windows",
             paramLabel = "N",
-            description = "the number of measurement windows for each benchmark (default: 7, or 3 with --quick)")
+            description = "the number of measurement windows for each benchmark (default: 7, or 3 with --quick or for features alone)")
     private @Nullable Integer windows;
 
     @Option(
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description = "run only these benchmarks or suites: summary, application, requests, peers, sizes, embedded,"
-                    + " slow-leader, payments, fuse, tls, async (default: summary)")
+            description = "run only these benchmarks or suites: summary, application, requests, features, peers, sizes,"
+                    + " embedded, slow-leader, payments, fuse, tls, async (default: summary). Select a part of features"
+                    + " as in features-http, features-pay or http-pay")
     private List<String> only = List.of();
 
     @Option(
@@ -203,7 +204,8 @@ public final class BenchCommand extends Subcommand {
                 "--payload with the parts summary, sizes, slow-leader, tls and async only");
         expect(
                 against == null || parts.stream().anyMatch(Section::isComparison),
-                "--against with one of the parts summary, application, requests, peers, embedded, slow-leader and sizes");
+                "--against with one of the parts summary, application, requests, features, peers, embedded,"
+ + " slow-leader and sizes");
         expect(
                 engine.equals("smart") || parts.stream().noneMatch(Section::isComparison),
                 "--engine smart for the parts that run in JVMs of their own");
@@ -217,6 +219,9 @@ public final class BenchCommand extends Subcommand {
 
     private Report measure(Comparison.Settings settings) {
         WindowPlan defaults = quick ? WindowPlan.QUICK : WindowPlan.LONG;
+        if (selection().stream().map(Section::of).allMatch(Optional.of(Section.FEATURES)::equals)) {
+            defaults = WindowPlan.JOBS;
+        }
         WindowPlan pace = new WindowPlan(
                 requireNonNullElse(windows, defaults.windows()),
                 requireNonNullElse(windowMillis, defaults.windowMillis()),

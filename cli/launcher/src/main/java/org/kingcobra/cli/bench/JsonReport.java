@@ -41,7 +41,8 @@ final class JsonReport {
             @Nullable Double p50Millis,
             @Nullable Double p99Millis,
             @Nullable Double bytesPerOperation,
-            List<RatioJson> ratios) {}
+            List<RatioJson> ratios,
+            @Nullable List<BenchRow.PeerRatio> cpuRatios) {}
 
     private record RatioJson(
             String peer,
@@ -101,7 +102,8 @@ final class JsonReport {
                                 ratio.peer(),
                                 ratio.times(),
                                 report.latencyRatio(row, ratio.peer(), 50).orElse(null),
-                                report.latencyRatio(row, ratio.peer(), 99).orElse(null))));
+                                report.latencyRatio(row, ratio.peer(), 99).orElse(null))),
+                row.cpuRatios().isEmpty() ? null : row.cpuRatios());
     }
 
     private static @Nullable Double orNull(OptionalDouble value) {

@@ -91,6 +91,7 @@ class BenchCommandTest {
                 "--window-millis 0",
                 "--windows 0",
                 "--only other-single",
+                "--only mqtt-pay",
                 "--only kingcobra-tls-16",
                 "--only fuse --against .",
                 "--only peers --engine bftsmart",

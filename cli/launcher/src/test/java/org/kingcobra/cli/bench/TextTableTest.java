@@ -1,8 +1,14 @@
 package org.kingcobra.cli.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.CpuTime;
+import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.TextTable;
 
 class TextTableTest {
@@ -30,6 +36,20 @@ class TextTableTest {
                   rate                                                   5.00 times        met     >= 5.0
                   time                                                   2.00 us           MISSED  <= 1.0
                 """, TextTable.of(Reports.sample()));
+    }
+
+    @Test
+    void aJobIsComparedInCpuTimeForEachUnit() {
+        BenchRow job = job("job", 10, 900).withCpuRatiosTo(List.of(job("plain", 20, 600)));
+        Report sample = Reports.sample();
+        Report report = new Report(sample.machine(), "smart", sample.pace(), List.of(job), List.of(), List.of());
+        assertTrue(TextTable.of(report).endsWith("  CPU 3.00 plain [3.00 .. 3.00]\n"), TextTable.of(report));
+        assertTrue(JsonReport.of(report).contains("\"cpuRatios\":[{\"peer\":\"plain\",\"times\":{\"median\":3.0,"));
+    }
+
+    private static BenchRow job(String name, long units, long cpuNanos) {
+        Window window = Reports.window(units, 1).withCpu(new CpuTime(cpuNanos, 0));
+        return new BenchRow(name, "a job", "units", List.of(window), List.of());
     }
 
     @Test

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.bench.features;
+
+import org.jspecify.annotations.NullMarked;
