@@ -150,7 +150,8 @@ public final class Comparison implements AutoCloseable {
         String row = (isSynced ? "fsync-" : "nosync-") + (isShared ? "shared" : String.valueOf(clients));
         BiFunction<Rival, Kind, Candidate> of =
                 (rival, kind) -> new Candidate(rival, row, GroupSpec.of(kind, isSynced), traffic);
-        List<Candidate> all = new ArrayList<>(List.of(of.apply(Rival.RATIS, Kind.RATIS), of.apply(Rival.JRAFT, Kind.JRAFT)));
+        List<Candidate> all =
+                new ArrayList<>(List.of(of.apply(Rival.RATIS, Kind.RATIS), of.apply(Rival.JRAFT, Kind.JRAFT)));
         if (!isSynced) { // The artifact cannot restart from its log, so it runs without one.
             all.add(of.apply(Rival.BFTSMART, Kind.BFTSMART));
             all.add(of.apply(Rival.BFTSMART_SIGNED, Kind.BFTSMART_SIGNED));

@@ -48,10 +48,13 @@ final class FeatureSection {
                 : "";
         List<BenchRow> rows = new ArrayList<>();
         try (BenchJvm own = start(ClassPaths.own() + libraries);
-                BenchJvm other = settings.other().map(path -> start(path + libraries)).orElse(null)) {
+                BenchJvm other =
+                        settings.other().map(path -> start(path + libraries)).orElse(null)) {
             List<BenchJvm> jvms = other == null ? List.of(own) : List.of(own, other);
-            for (DoorKind door : chosen.stream().map(FeatureRow::door).distinct().toList()) {
-                List<FeatureRow> ofDoor = chosen.stream().filter(row -> row.door() == door).toList();
+            for (DoorKind door :
+                    chosen.stream().map(FeatureRow::door).distinct().toList()) {
+                List<FeatureRow> ofDoor =
+                        chosen.stream().filter(row -> row.door() == door).toList();
                 benchRun.report("warming up " + door);
                 jvms.forEach(jvm -> warmUp(jvm, ofDoor.getFirst()));
                 ofDoor.forEach(row -> rows.addAll(measure(row, own, other)));
@@ -59,7 +62,11 @@ final class FeatureSection {
             }
         }
         rows.addFirst(new BenchRow(
-                PLAIN, "TLS, with fsync, " + Site.THREADS + " threads on one client", "payments", plainWindows, List.of()));
+                PLAIN,
+                "TLS, with fsync, " + Site.THREADS + " threads on one client",
+                "payments",
+                plainWindows,
+                List.of()));
         return rows;
     }
 
@@ -81,7 +88,13 @@ final class FeatureSection {
     private static MeasuredSystem job(FeatureRow row, String name, int size, BenchJvm jvm) {
         String unit = row.job().unit();
         String title = String.format(
-                Locale.ROOT, "%s through %s: %,d and %,d %s", row.job(), row.door(), row.size(), LARGE * row.size(), unit);
+                Locale.ROOT,
+                "%s through %s: %,d and %,d %s",
+                row.job(),
+                row.door(),
+                row.size(),
+                LARGE * row.size(),
+                unit);
         return new MeasuredSystem(name, title, unit, jvm.load(FeatureJvmMain.request(row, size)));
     }
 
@@ -95,7 +108,8 @@ final class FeatureSection {
         if (other != null) {
             systems.addAll(warmed(row, OTHER + row.name(), other));
         }
-        WindowPlan pace = new WindowPlan(benchRun.pace().windows(), benchRun.pace().windowMillis(), 0);
+        WindowPlan pace =
+                new WindowPlan(benchRun.pace().windows(), benchRun.pace().windowMillis(), 0);
         List<BenchRow> all = InterleavedRuns.run(systems, pace, benchRun::report);
         BenchRow plain = all.getFirst();
         plainWindows.addAll(plain.windows());
@@ -121,7 +135,12 @@ final class FeatureSection {
     private static String cost(BenchRow row) {
         Spread times = row.cpuRatios().getFirst().times();
         return String.format(
-                Locale.ROOT, "%s costs %.3g [%.3g .. %.3g] plain payments", row.name(), times.median(), times.min(), times.max());
+                Locale.ROOT,
+                "%s costs %.3g [%.3g .. %.3g] plain payments",
+                row.name(),
+                times.median(),
+                times.min(),
+                times.max());
     }
 
     /** The job at its usual size, and at the large one. */

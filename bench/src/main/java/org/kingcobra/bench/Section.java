@@ -41,7 +41,8 @@ public enum Section {
 
     /** Whether it runs in JVMs of its own, so that another build can take part. */
     public boolean isComparison() {
-        return acceptsService() || EnumSet.of(PEERS, APPLICATION, REQUESTS, FEATURES, EMBEDDED).contains(this);
+        return acceptsService()
+                || EnumSet.of(PEERS, APPLICATION, REQUESTS, FEATURES, EMBEDDED).contains(this);
     }
 
     /** Whether its groups run any {@code MeasuredService}. */

@@ -40,7 +40,8 @@ public final class MqttDoor implements Door {
         site.own(() -> Site.await(devices.disconnect()));
         Site.await(devices.subscribeWith()
                 .topicFilter("kingcobra/+/fused")
-                .callback(result -> Objects.requireNonNull(results.get(result.getTopic().toString()))
+                .callback(result -> Objects.requireNonNull(
+                                results.get(result.getTopic().toString()))
                         .complete(new String(result.getPayloadAsBytes(), StandardCharsets.UTF_8)))
                 .send());
     }
@@ -68,7 +69,8 @@ public final class MqttDoor implements Door {
         CompletableFuture<String> result = new CompletableFuture<>();
         results.put("kingcobra/" + round.channel() + "/fused", result);
         for (SensorValue value : round.values()) {
-            String json = "{\"value\":" + value.value() + ",\"time\":\"" + value.time().orElseThrow() + "\"}";
+            String json = "{\"value\":" + value.value() + ",\"time\":\""
+                    + value.time().orElseThrow() + "\"}";
             var _ = devices.publishWith()
                     .topic("sensors/" + round.channel() + "/" + value.sensor())
                     .payload(json.getBytes(StandardCharsets.UTF_8))

@@ -44,7 +44,8 @@ public final class SpringDoor extends HttpDoor {
     }
 
     private static ConfigurableApplicationContext start(Site site) {
-        System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE); // The replicas log as in the other doors.
+        System.setProperty(
+                LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE); // The replicas log as in the other doors.
         ConfigurableApplicationContext application = new SpringApplicationBuilder(Shop.class)
                 .run(
                         "--spring.main.banner-mode=off",
@@ -91,7 +92,9 @@ public final class SpringDoor extends HttpDoor {
                     Chores.NAME,
                     Chores.Tick.class,
                     event -> sql.update(
-                            "insert into ticks values (?, ?)", event.position().number(), event.value().text()));
+                            "insert into ticks values (?, ?)",
+                            event.position().number(),
+                            event.value().text()));
         }
 
         @PostMapping("/mac/Pay")

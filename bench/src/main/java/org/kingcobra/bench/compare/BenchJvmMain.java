@@ -19,6 +19,7 @@ import org.kingcobra.bench.measure.Load;
 public final class BenchJvmMain {
     /** The request to stop all groups. */
     public static final String STOP = "stop";
+
     static final String DONE = "kingcobra-done ";
     static final String FAILED = "kingcobra-failed ";
 

@@ -120,7 +120,9 @@ public final class ClassPaths {
                     }
                 }
             }
-            return target.resolve("classes") + File.pathSeparator + Files.readString(jars).strip();
+            return target.resolve("classes")
+                    + File.pathSeparator
+                    + Files.readString(jars).strip();
         } catch (IOException e) {
             throw new LoadFailedException("cannot build " + module + " with 'mvn' from the PATH: " + e.getMessage(), e);
         }

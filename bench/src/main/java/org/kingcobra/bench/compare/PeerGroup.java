@@ -27,7 +27,9 @@ final class PeerGroup implements MeasuredGroup {
     }
 
     private PeerGroup(
-            Supplier<UnaryOperator<byte[]>> connect, Supplier<UnaryOperator<byte[]>> connectShared, AutoCloseable group) {
+            Supplier<UnaryOperator<byte[]>> connect,
+            Supplier<UnaryOperator<byte[]>> connectShared,
+            AutoCloseable group) {
         this.connect = connect;
         this.connectShared = connectShared;
         this.group = group;

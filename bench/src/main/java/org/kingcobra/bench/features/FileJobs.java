@@ -37,7 +37,8 @@ final class FileJobs {
         Identity authority = group.config().identity(GroupConfig.AUTHORITY);
         return () -> {
             Path file = newPath(site, ".backup");
-            long bytes = Backups.take(group.config(), authority, file, UNTHROTTLED).bytes();
+            long bytes =
+                    Backups.take(group.config(), authority, file, UNTHROTTLED).bytes();
             Site.expect(true, bytes > size, "whether the backup has the payments");
             Files.delete(file);
         };
@@ -49,7 +50,14 @@ final class FileJobs {
         TlsGroup group = ledger(site, size, ReplicaOptions.DEFAULT.withHistory(history));
         group.close();
         Path config = group.config().keyFolder().resolve(GroupConfig.FILE_NAME);
-        return command(site, "REPRODUCED", "history", history.toString(), "--config=" + config, "--service=" + LedgerAlone.class.getName(), "--class-path=" + ClassPaths.locationOf(LedgerAlone.class));
+        return command(
+                site,
+                "REPRODUCED",
+                "history",
+                history.toString(),
+                "--config=" + config,
+                "--service=" + LedgerAlone.class.getName(),
+                "--class-path=" + ClassPaths.locationOf(LedgerAlone.class));
     }
 
     /** A group of its own, whose state grows with the size. */
@@ -114,7 +122,8 @@ final class FileJobs {
     private static Path table(Site site, String header, int rows, IntFunction<String> row) throws IOException {
         return Files.write(
                 newPath(site, ".csv"),
-                Stream.concat(Stream.of(header), IntStream.range(0, rows).mapToObj(row)).toList());
+                Stream.concat(Stream.of(header), IntStream.range(0, rows).mapToObj(row))
+                        .toList());
     }
 
     private static Path newPath(Site site, String suffix) {

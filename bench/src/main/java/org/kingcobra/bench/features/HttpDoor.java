@@ -39,7 +39,7 @@ public class HttpDoor extends JsonDoor {
         String token = UUID.randomUUID().toString();
         HttpGateway gateway =
                 HttpGateway.builder(LoopbackPorts.HOST, 0).token(token).start(site.caller());
-        site.own(gateway::close);
+        site.own(gateway);
         return new HttpDoor(site, gateway.port(), token);
     }
 

@@ -17,10 +17,7 @@ import java.util.Optional;
 /** The table of loads. Each job has its usual size in each of its doors. */
 @SuppressWarnings("ImmutableEnumChecker") // A preparation is a method reference.
 public enum Job {
-    PAY(
-            "payments",
-            LedgerJobs::pay,
-            Map.of(JAVA, 300, HTTP, 200, SPRING, 200, TYPESCRIPT, 20, AMQP, 100, SHELL, 1)),
+    PAY("payments", LedgerJobs::pay, Map.of(JAVA, 300, HTTP, 200, SPRING, 200, TYPESCRIPT, 20, AMQP, 100, SHELL, 1)),
     PAY_WITH_ID("payments", LedgerJobs::payWithId, Map.of(JAVA, 300)),
     PAY_AS_USER("payments", LedgerJobs::payAsUser, Map.of(JAVA, 128)),
     RECEIPT("payments", LedgerJobs::payWithReceipt, Map.of(JAVA, 64, HTTP, 64)),

@@ -47,7 +47,8 @@ public abstract class JsonDoor implements Door {
         String name = request.getClass().getSimpleName();
         String answer = send(route.entry.service(), name, request instanceof Command, json(request));
         try {
-            return (R) route.answer.decodeAnswer(fromJson.encode(route.entry.answer().orElseThrow(), "answer", answer));
+            return (R) route.answer.decodeAnswer(
+                    fromJson.encode(route.entry.answer().orElseThrow(), "answer", answer));
         } catch (MalformedStateException e) {
             throw new LoadFailedException("expected the answer to " + name + ", got " + answer, e);
         }
@@ -58,7 +59,8 @@ public abstract class JsonDoor implements Door {
     }
 
     final String json(Request<?> request) {
-        return toJson.decode(entryOf(request).type(), RecordCodec.<Object>ofValue(request).encode(request));
+        return toJson.decode(
+                entryOf(request).type(), RecordCodec.<Object>ofValue(request).encode(request));
     }
 
     private Route routeOf(Request<?> request) {
@@ -66,7 +68,8 @@ public abstract class JsonDoor implements Door {
                 request.getClass(),
                 type -> new Route(
                         schema.entries().stream()
-                                .filter(entry -> entry.name().equals(RecordCodec.of(type).name()))
+                                .filter(entry ->
+                                        entry.name().equals(RecordCodec.of(type).name()))
                                 .findFirst()
                                 .orElseThrow(),
                         RecordCodec.ofType(TypeToken.of(type)

@@ -29,7 +29,8 @@ final class LedgerJobs {
         List<Money.Pay> payroll = payroll(PLAIN_PAYEES);
         return new ClosedLoop(
                 Site.THREADS,
-                thread -> site.bank().call(payroll.get(ThreadLocalRandom.current().nextInt(PLAIN_PAYEES))));
+                thread ->
+                        site.bank().call(payroll.get(ThreadLocalRandom.current().nextInt(PLAIN_PAYEES))));
     }
 
     static List<Money.Pay> payroll(int size) {
@@ -76,7 +77,8 @@ final class LedgerJobs {
         return () -> {
             site.inParallel(size, number -> {
                 Money.Pay pay = payroll.get(number);
-                open[number] = door.call(new Chores.LockMoney(pay.to(), pay.amount())).escrow();
+                open[number] =
+                        door.call(new Chores.LockMoney(pay.to(), pay.amount())).escrow();
             });
             site.inParallel(size, number -> door.call(new Chores.ReleaseMoney(open[number])));
         };
@@ -92,7 +94,8 @@ final class LedgerJobs {
             long after = start;
             int read = 0;
             while (read < size) {
-                List<StatementLine> page = door.call(new StatementOf(door.caller(), after)).lines();
+                List<StatementLine> page =
+                        door.call(new StatementOf(door.caller(), after)).lines();
                 after = page.getLast().payment().number();
                 read += page.size();
             }

@@ -64,12 +64,15 @@ final class MarketJobs {
                 RequestSchema.of(type, "twice" + type, Long.class, Long.class).withDisputeWindow(TIME_FRAME);
         TypedMarket seller = new TypedMarket(member(site));
         seller.define(twice).join().orThrow();
-        site.own(seller.serve(twice, PRICE, TIME_FRAME, order -> order).join().orThrow()::close);
+        site.own(seller.serve(twice, PRICE, TIME_FRAME, order -> order).join().orThrow());
         site.startArbiters();
         TypedMarket buyer = new TypedMarket(site.caller());
         Litigant claimant = new Litigant(site.caller(), site.callerKey());
         return () -> site.inParallel(size, number -> {
-            RequestId order = Site.await(buyer.purchase(twice, 21L, PRICE)).orThrow().request().id();
+            RequestId order = Site.await(buyer.purchase(twice, 21L, PRICE))
+                    .orThrow()
+                    .request()
+                    .id();
             Verdict verdict = Site.await(claimant.disputeUntilVerdict(order)).orThrow();
             Site.expect(true, verdict.isForClaimant(), "the claimant's win");
         });
@@ -87,7 +90,8 @@ final class MarketJobs {
         door.call(new CreateQueue(queue));
         Client consumer = site.connect(Identities.generate());
         return () -> {
-            Backlog backlog = new Backlog(site, size, () -> door.call(new Enqueue(queue, BODY)).number());
+            Backlog backlog = new Backlog(
+                    site, size, () -> door.call(new Enqueue(queue, BODY)).number());
             try (Worker _ = Worker.start(consumer, queue, HANDLERS, item -> backlog.remove(item.number()))) {
                 Site.await(backlog.emptied);
             }

@@ -53,10 +53,10 @@ public final class Site implements AutoCloseable {
     private static final AtomicLong REQUESTS = new AtomicLong();
 
     private final Deque<AutoCloseable> closers = new ArrayDeque<>();
-    private final ExecutorService threads =
-            Executors.newFixedThreadPool(THREADS, Thread.ofPlatform().daemon().name("bench-job-", 0).factory());
-    private final List<Identity> idleArbiters =
-            new ArrayList<>(Stream.generate(Identities::generate).limit(CourtRules.SEATS).toList());
+    private final ExecutorService threads = Executors.newFixedThreadPool(
+            THREADS, Thread.ofPlatform().daemon().name("bench-job-", 0).factory());
+    private final List<Identity> idleArbiters = new ArrayList<>(
+            Stream.generate(Identities::generate).limit(CourtRules.SEATS).toList());
     private final Identity callerKey = Identities.generate();
     private final Path folder;
     private final GroupConfig config;
@@ -67,7 +67,8 @@ public final class Site implements AutoCloseable {
     Site(Path folder) {
         this.folder = folder;
         Identity mint = Identities.generate();
-        CourtRules court = CourtRules.defaults(mint.id(), idleArbiters.stream().map(Identity::id).toList());
+        CourtRules court = CourtRules.defaults(
+                mint.id(), idleArbiters.stream().map(Identity::id).toList());
         Mount[] mounts = Stream.concat(
                         Stream.of(Court.withMarket(court, LedgerConfiguration.defaults(mint.id(), Long.MAX_VALUE))),
                         Stream.of(FusionService.MOUNT, IdempotencyService.mount(), Chores.mount()))
@@ -112,7 +113,7 @@ public final class Site implements AutoCloseable {
     /** Starts the arbiters that do not run yet. They uphold every claim. */
     void startArbiters() {
         for (Identity key : idleArbiters) {
-            own(new Arbiter(connect(key), key, matter -> Panel.Vote.UPHOLD).start()::close);
+            own(new Arbiter(connect(key), key, matter -> Panel.Vote.UPHOLD).start());
         }
         idleArbiters.clear();
     }
@@ -125,7 +126,7 @@ public final class Site implements AutoCloseable {
 
     Client connect(GroupConfig group, Identity key) {
         Client client = Clients.connect(group, key);
-        own(client::close);
+        own(client);
         return client;
     }
 

@@ -32,12 +32,18 @@ final class TypeScriptDoor extends JsonDoor {
         var _ = Programs.run(client, List.of("npm", "run", "prepack"));
         HttpGateway relay =
                 HttpGateway.builder(LoopbackPorts.HOST, 0).relay(true).start(site.caller());
-        site.own(relay::close);
+        site.own(relay);
         Files.writeString(site.folder().resolve("trust.json"), HttpGateway.trustFile(site.caller()));
-        String script = Resources.toString(Resources.getResource(TypeScriptDoor.class, "caller.mjs"), StandardCharsets.UTF_8);
+        String script =
+                Resources.toString(Resources.getResource(TypeScriptDoor.class, "caller.mjs"), StandardCharsets.UTF_8);
         Files.writeString(site.folder().resolve("caller.mjs"), script);
         node = Programs.start(
-                site, List.of("node", "caller.mjs", client.resolve("dist/client.js").toUri().toString(), relay.url()));
+                site,
+                List.of(
+                        "node",
+                        "caller.mjs",
+                        client.resolve("dist/client.js").toUri().toString(),
+                        relay.url()));
         caller = new ClientId(ByteString.fromHex(Programs.firstLine(node)));
         site.fund(caller);
         Thread.ofPlatform().daemon().start(() -> node.inputReader().lines().forEach(this::complete));

@@ -51,7 +51,8 @@ public record CpuTime(long nanos, long compilerNanos) {
 
     private static long ofRunning(List<ProcessHandle> children) {
         return children.stream()
-                .mapToLong(child -> child.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+                .mapToLong(child ->
+                        child.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
                 .sum();
     }
 

@@ -45,8 +45,8 @@ public record Spread(double median, double min, double max) {
 
     private static List<Window> withoutCompiler(List<Window> windows) {
         return windows.stream()
-                .map(window -> window.withCpu(
-                        new CpuTime(window.cpu().nanos() - Math.max(0, window.cpu().compilerNanos()), 0)))
+                .map(window -> window.withCpu(new CpuTime(
+                        window.cpu().nanos() - Math.max(0, window.cpu().compilerNanos()), 0)))
                 .toList();
     }
 

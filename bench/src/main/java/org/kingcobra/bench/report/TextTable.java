@@ -95,7 +95,8 @@ public final class TextTable {
                 bytes(row),
                 Stream.concat(
                                 row.ratios().stream()
-                                        .filter(ratio -> report.latencyRatio(row, ratio.peer(), 50).isEmpty())
+                                        .filter(ratio -> report.latencyRatio(row, ratio.peer(), 50)
+                                                .isEmpty())
                                         .map(TextTable::ratio),
                                 row.cpuRatios().stream().map(ratio -> "CPU " + ratio(ratio)))
                         .collect(Collectors.joining(", ")));

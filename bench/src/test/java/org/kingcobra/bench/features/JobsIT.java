@@ -48,7 +48,10 @@ class JobsIT {
     }
 
     private long balance() {
-        return site.caller().call(new BalancesOf(List.of(site.caller().id()))).getFirst().value();
+        return site.caller()
+                .call(new BalancesOf(List.of(site.caller().id())))
+                .getFirst()
+                .value();
     }
 
     /** A payroll pays 1, 2 and 3, and a trade costs 5. A claimant that wins gets everything back. */
@@ -91,7 +94,9 @@ class JobsIT {
         assertEquals(
                 List.of(2, 2),
                 job.channels().stream()
-                        .map(channel -> site.caller().call(new GetLatest(channel, 5, Optional.empty())).size())
+                        .map(channel -> site.caller()
+                                .call(new GetLatest(channel, 5, Optional.empty()))
+                                .size())
                         .toList());
     }
 

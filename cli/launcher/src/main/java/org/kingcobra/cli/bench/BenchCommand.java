@@ -61,14 +61,16 @@ public final class BenchCommand extends Subcommand {
     @Option(
             names = "--window-millis",
             paramLabel = "M",
-            description = "the length of each measurement window and of the warm-up, in milliseconds"
-                    + " (default: 4000 after a warm-up of 5000; with --quick, 800 after 1000; for features alone, 200 after 1500)")
+            description =
+                    "the length of each measurement window and of the warm-up, in milliseconds"
+                            + " (default: 4000 after a warm-up of 5000; with --quick, 800 after 1000; for features alone, 200 after 1500)")
     private @Nullable Integer windowMillis;
 
     @Option(
             names = "--windows",
             paramLabel = "N",
-            description = "the number of measurement windows for each benchmark (default: 7, or 3 with --quick or for features alone)")
+            description =
+                    "the number of measurement windows for each benchmark (default: 7, or 3 with --quick or for features alone)")
     private @Nullable Integer windows;
 
     @Option(
@@ -205,7 +207,7 @@ public final class BenchCommand extends Subcommand {
         expect(
                 against == null || parts.stream().anyMatch(Section::isComparison),
                 "--against with one of the parts summary, application, requests, features, peers, embedded,"
- + " slow-leader and sizes");
+                        + " slow-leader and sizes");
         expect(
                 engine.equals("smart") || parts.stream().noneMatch(Section::isComparison),
                 "--engine smart for the parts that run in JVMs of their own");

@@ -66,7 +66,13 @@ class ComparisonIT {
     @Tag("nightly") // It builds bench/peers, which downloads Ratis and SOFAJRaft.
     void everyPeerIsComparedWithAndWithoutFsync() {
         bench(ExitCode.OK, "--only=peers", "--json");
-        for (String peer : List.of("ratis-fsync", "ratis-nosync", "jraft-fsync", "jraft-nosync", "bftsmart-nosync", "bftsmart-signed-nosync")) {
+        for (String peer : List.of(
+                "ratis-fsync",
+                "ratis-nosync",
+                "jraft-fsync",
+                "jraft-nosync",
+                "bftsmart-nosync",
+                "bftsmart-signed-nosync")) {
             expectOutput("{\"peer\":\"" + peer + "-1\",\"times\":", "{\"peer\":\"" + peer + "-64\",\"times\":");
             expectOutput("{\"peer\":\"" + peer + "-shared\",\"times\":");
         }
@@ -76,7 +82,8 @@ class ComparisonIT {
     @Tag("nightly") // It builds bench/doors and the TypeScript client.
     void aJobRunsThroughEachDoorAtBothSizes() {
         bench(ExitCode.OK, "--only=features-pay,mqtt-sensors,spring-projection,java-backup,shell-audit", "--json");
-        for (String row : List.of("spring-pay", "typescript-pay", "amqp-pay", "mqtt-sensors", "shell-pay", "shell-audit")) {
+        for (String row :
+                List.of("spring-pay", "typescript-pay", "amqp-pay", "mqtt-sensors", "shell-pay", "shell-audit")) {
             expectOutput("\"name\":\"" + row + "-x10\"", "{\"peer\":\"" + row + "\",\"times\":");
         }
     }
