@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.text.ElementKeys;
 import org.kingcobra.bft.internal.util.text.TextType;
@@ -73,6 +74,9 @@ public final class JsonEncoder {
     private final ApiSchema schema;
     private final Map<String, ClientId> names;
 
+    /** The first version that has added a field which the JSON omits. */
+    private int oldestOmitted = Integer.MAX_VALUE;
+
     /** An encoder for JSON that may have these names in place of keys. */
     public JsonEncoder(ApiSchema schema, Map<String, ClientId> names) {
         this.schema = schema;
@@ -91,6 +95,23 @@ public final class JsonEncoder {
                 Iterables.limit(names.keySet(), 16),
                 SafeText.of(text));
         return new ClientId(ByteString.fromHex(text));
+    }
+
+    /**
+     * Encodes a request as the payload of a {@link NamedRequest}, and throws as {@link #encode} does. JSON that omits
+     * a field of a later version travels as an older program's request, so it cannot erase the field's stored value.
+     */
+    public ByteString payload(ApiSchema.Entry entry, String json) {
+        oldestOmitted = Integer.MAX_VALUE;
+        ByteString body = encode(entry.type(), entry.name(), json);
+        return oldestOmitted == Integer.MAX_VALUE
+                ? NamedRequest.payloadFor(entry, body)
+                : new NamedRequest(
+                                entry.name(),
+                                body,
+                                OlderHashes.before(oldestOmitted, schema, entry),
+                                entry.answerHashes())
+                        .encode();
     }
 
     /**
@@ -183,9 +204,11 @@ public final class JsonEncoder {
                         path,
                         member.name());
                 bytes = bytes.concat(field(member, path + "." + member.name(), value));
+            } else if (member.since() > 1 && type.form() == Form.RECORD) {
+                oldestOmitted = Math.min(oldestOmitted, member.since());
             } else {
                 checkArgument(
-                        member.label() != Label.ONE || member.since() > 1 || type.form() == Form.GENERATED,
+                        member.label() != Label.ONE || type.form() == Form.GENERATED,
                         "%s lacks the field %s: expected %s",
                         path,
                         member.name(),

@@ -40,7 +40,7 @@ public final class RequestText {
         ApiSchema.Entry entry = command(name)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the group has no command " + SafeText.of(name) + ": see kingcobra client describe"));
-        return NamedRequest.payloadFor(entry, new JsonEncoder(schema.get(), names).encode(entry.type(), name, json));
+        return new JsonEncoder(schema.get(), names).payload(entry, json);
     }
 
     /** The command's name and all its values; empty if the schema cannot read them. */
