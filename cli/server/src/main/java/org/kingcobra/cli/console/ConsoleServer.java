@@ -87,7 +87,8 @@ final class ConsoleServer implements AutoCloseable {
         } else if (!List.of(HttpMethod.GET, HttpMethod.HEAD).contains(request.method())) {
             return text(HttpResponseStatus.METHOD_NOT_ALLOWED, "the console is read-only: use GET or HEAD");
         }
-        QueryStringDecoder address = new QueryStringDecoder(request.uri());
+        String folder = login.folderOf(request.uri());
+        QueryStringDecoder address = new QueryStringDecoder(request.uri().substring(folder.length()));
         Matcher receipt = RECEIPT.matcher(address.rawPath());
         boolean isForeign = !List.of("same-origin", "none").containsAll(headers.getAll("Sec-Fetch-Site"));
         boolean isLinkToPage = !receipt.matches() && "document".equals(headers.get("Sec-Fetch-Dest"));
@@ -110,21 +111,25 @@ final class ConsoleServer implements AutoCloseable {
         }
         FullHttpResponse response = receipt.matches()
                 ? receipt(receipt.group(1), Long.parseLong(receipt.group(2)))
-                : page(address.rawPath(), Maps.filterKeys(parameters, name -> !name.equals(ConsoleLogin.PARAMETER)));
+                : page(
+                        folder,
+                        address.rawPath(),
+                        Maps.filterKeys(parameters, name -> !name.equals(ConsoleLogin.PARAMETER)));
         if (logsIn) {
-            login.setCookie(response.headers());
+            login.remember(request, response);
         }
         return response;
     }
 
-    private FullHttpResponse page(String path, Map<String, String> parameters) {
+    private FullHttpResponse page(String folder, String path, Map<String, String> parameters) {
         ConsoleSite.Page page = feed.page(path, parameters);
         HttpResponseStatus status = switch (page.outcome()) {
             case FOUND -> HttpResponseStatus.OK;
             case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
             case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
         };
-        return HttpPort.response(status, "text/html; charset=utf-8", page.html().getBytes(UTF_8));
+        String html = page.html().replaceAll(" (href|action)='(?=/)", "$0" + folder); // Text has no bare quotes.
+        return HttpPort.response(status, "text/html; charset=utf-8", html.getBytes(UTF_8));
     }
 
     private FullHttpResponse receipt(String path, long number) {

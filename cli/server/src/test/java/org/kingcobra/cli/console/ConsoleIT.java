@@ -182,6 +182,29 @@ class ConsoleIT {
                 exchange(url, "GET /", own, "Cookie: " + cookie.group(1) + "x").startsWith("HTTP/1.1 401"));
     }
 
+    /** A browser sends a cookie to every port of its host, where another user's server may listen. */
+    @Test
+    @Order(1)
+    void theCookieHasAPathThatOthersCannotGuess() throws IOException {
+        String own = "Host: " + url.getAuthority();
+        String login = exchange(url, "GET /?" + printed.getQuery(), own);
+        assertTrue(Pattern.compile("Path=/[0-9a-f]{32}/;").matcher(login).find(), login);
+
+        String folder = site().getPath();
+        assertTrue(login.contains("Path=" + folder + ";"));
+        assertFalse(exchange(url, "GET /", own, "Sec-Fetch-Dest: document").contains(folder));
+        assertTrue(exchange(url, "GET " + folder, own).startsWith("HTTP/1.1 401"));
+    }
+
+    /** Where a browser is sent that opens the printed address. */
+    private URI site() throws IOException {
+        String answer =
+                exchange(url, "GET /?" + printed.getQuery(), "Host: " + url.getAuthority(), "Sec-Fetch-Dest: document");
+        Matcher location = Pattern.compile("(?i)location: ([^?]+)").matcher(answer);
+        assertTrue(answer.startsWith("HTTP/1.1 303") && location.find(), answer);
+        return url.resolve(location.group(1));
+    }
+
     @Test
     @Order(1)
     void aNameThatIsSavedAfterTheStartIsFound() throws IOException {
@@ -219,7 +242,7 @@ class ConsoleIT {
             resize(1_280);
             browser.get(printed.toString());
             awaitText("#tolerance.good", "1 more fault tolerated");
-            assertEquals(url.toString(), browser.getCurrentUrl());
+            assertEquals(site().toString(), browser.getCurrentUrl());
             script("window.isFirstLoad = true");
 
             town.prove("mallory", "forgery", ConsoleTown.HOSTILE);
@@ -293,7 +316,7 @@ class ConsoleIT {
         awaitPage("#hits", "alice");
         click(".hit");
         awaitPage(".figures", "270balance");
-        click("a[href='/payment/" + payment + "']");
+        click("a[href$='/payment/" + payment + "']");
         awaitPage("h1", "paid 30 to");
         Reply reply =
                 assertInstanceOf(Proven.Answered.class, download("#subject")).reply();
@@ -332,11 +355,11 @@ class ConsoleIT {
     }
 
     /** The page follows the case to its verdict, and keeps what the reader is typing. */
-    private void checkCasePage() {
+    private void checkCasePage() throws IOException {
         town.join("seller", "seller");
         town.offer("seller");
         long number = town.cheat("seller", "alice");
-        browser.get(url + "case/" + number);
+        browser.get(site() + "case/" + number);
         awaitPage(".steps [aria-current=step]", "answer");
         browser.findElement(By.id("query")).sendKeys("half a na");
         town.client("seller").call(new Concede(number));
