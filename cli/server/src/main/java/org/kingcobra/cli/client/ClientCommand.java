@@ -85,8 +85,8 @@ public final class ClientCommand extends Subcommand {
             names = "--loss-max",
             paramLabel = "AMOUNT",
             description = "with sell: sell only while the lost and locked warranties total at most this amount"
-                    + " (default: no limit)")
-    private long lossMax = Long.MAX_VALUE;
+                    + " (required if the type allows disputes)")
+    private Optional<Long> lossMax = Optional.empty();
 
     @Option(
             names = "--warranty",
@@ -280,8 +280,9 @@ public final class ClientCommand extends Subcommand {
         long price = Interpreter.number("a price", arguments.get(1), 0);
         Duration timeFrame = Duration.ofSeconds(Interpreter.number("a time frame in seconds", arguments.get(2), 1));
         ExternalProgram program = new ExternalProgram(arguments.subList(3, arguments.size()), timeFrame);
-        Client.Subscription selling = Interpreter.value(new TypedMarket(client)
-                .withLossMax(lossMax)
+        TypedMarket market = new TypedMarket(client);
+        Client.Subscription selling = Interpreter.value(lossMax.map(market::withLossMax)
+                .orElse(market)
                 .withConcurrency(concurrency)
                 .withWarrantyPercent(warrantyPercent)
                 .serveBytes(type, price, timeFrame, order -> program.run(order, SizeLimits.BYTES_MAX)));
