@@ -449,10 +449,12 @@ public interface Client extends AutoCloseable {
     interface Subscription extends AutoCloseable {
         /**
          * Sets a callback for the cases in which a listener of {@link Client#on} does not get every event. Without a callback, a listener
-         * that has missed an event ends, and logs an error. Set it right after {@code on} has returned.
+         * that has missed an event or thrown an exception ends, and logs an error. Set it right after {@code on}
+         * has returned.
          *
          * @param callback receives a {@code PositionLostException} if the listener has fallen behind by more than the
-         *     service retains, or an {@code UnreadableEventException}, and the subscription then continues. It receives a
+         *     service retains, an {@code UnreadableEventException}, or an {@code IllegalStateException} whose
+         *     cause the listener has thrown, and the subscription then continues. It receives a
          *     {@link ClientException} if the subscription has ended, because the client was closed or the group has stopped
          */
         default void onFailure(Consumer<RuntimeException> callback) {}

@@ -400,6 +400,23 @@ public abstract class ReplicaGroupContract extends CallersContract {
     }
 
     @Test
+    void aListenerThatThrowsIsReportedBeforeItsNextEvent() {
+        List<String> heard = new CopyOnWriteArrayList<>();
+        try (ContractGroup contract =
+                        new ContractGroup(replicas(), engine(), UnaryOperator.identity(), Chronicle.EVENTS);
+                Client client = contract.client();
+                Client.Subscription subscription = client.on(Chronicle.Appended.class, event -> {
+                    assertEquals("good", event.text());
+                    heard.add(event.text());
+                })) {
+            subscription.onFailure(failure -> heard.add(failure.getClass().getSimpleName()));
+            List.of("bad", "good").forEach(line -> untyped(client).execute(Chronicle.TAG, Chronicle.line(line)));
+            Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> heard.contains("good"));
+            assertEquals(List.of("IllegalStateException", "good"), heard);
+        }
+    }
+
+    @Test
     void theFirstCommandRunsAtAnAgreedTime() {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
