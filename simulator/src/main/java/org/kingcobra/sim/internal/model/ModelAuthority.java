@@ -74,7 +74,7 @@ final class ModelAuthority {
 
     /**
      * Counts an approval, and returns the command's result if it was the last one. A request outlasts a configuration, and
-     * joins a proposal only by number.
+     * joins a proposal only by number. No key approves two proposals of one command.
      *
      * @param check refuses the command, or returns its effect. The effect of a request may still refuse it
      */
@@ -100,6 +100,11 @@ final class ModelAuthority {
                 .findFirst()
                 .orElse(0);
         require(sent.getProposal() == 0 || sent.getProposal() == proposal, CoreRefusal.APPROVAL_OF_ANOTHER_PROPOSAL);
+        require(
+                open.stream()
+                        .noneMatch(each ->
+                                each.key.equals(key) && each.command.equals(command) && each.proposal != proposal),
+                CoreRefusal.APPROVAL_OF_ANOTHER_PROPOSAL);
         Supplier<ByteString> effect = check.get();
         long others = open.stream()
                 .filter(each -> !each.key.equals(key) && each.proposal == proposal)

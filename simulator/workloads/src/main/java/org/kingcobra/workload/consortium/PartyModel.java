@@ -184,15 +184,7 @@ final class PartyModel {
     private Reply approve(AuthorityCommandProto command, ModelCall call, Supplier<Reply> request) {
         ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
         boolean hasId = !command.getId().isEmpty();
-        Optional<Proposal> joined = open(call.nowMicros()).stream()
-                .filter(each -> each.command()
-                        .in(0)
-                        .equals(AuthorityCommands.Command.decode(encoded).in(0)))
-                .filter(each -> command.getProposal() == 0
-                        ? !command.hasRequest() || hasId
-                        : each.number() == command.getProposal())
-                .findFirst();
-        RefusedException.unless(joined.isPresent() || command.getProposal() == 0, CoreStatus.PROPOSAL_REFUSED);
+        Optional<Proposal> joined = joinedBy(command, encoded, call);
         Supplier<Reply> effect = command.hasRequest() ? request : changeOf(command);
         Proposal before =
                 joined.orElse(new Proposal(lastProposal.get() + 1, command.getConfiguration(), encoded, List.of()));
@@ -230,6 +222,25 @@ final class PartyModel {
             journal.put(executed, after.number(), new Executed(decisionOf(command), reply));
         }
         return reply;
+    }
+
+    /** No key approves two proposals of one request without an id. */
+    private Optional<Proposal> joinedBy(AuthorityCommandProto command, ByteString encoded, ModelCall call) {
+        boolean needsNumber = command.hasRequest() && command.getId().isEmpty();
+        List<Proposal> equal = open(call.nowMicros()).stream()
+                .filter(each -> each.command()
+                        .in(0)
+                        .equals(AuthorityCommands.Command.decode(encoded).in(0)))
+                .toList();
+        Optional<Proposal> joined = equal.stream()
+                .filter(each -> command.getProposal() == 0 ? !needsNumber : each.number() == command.getProposal())
+                .findFirst();
+        RefusedException.unless(joined.isPresent() || command.getProposal() == 0, CoreStatus.PROPOSAL_REFUSED);
+        boolean hasApprovedTwin = equal.stream()
+                .anyMatch(each -> each.number() != command.getProposal()
+                        && each.approvers().contains(call.key()));
+        RefusedException.unless(!needsNumber || !hasApprovedTwin, CoreStatus.PROPOSAL_REFUSED);
+        return joined;
     }
 
     /** A party must approve its own new replica or key, unless the command declares its key lost. */

@@ -13,6 +13,8 @@ public enum CoreReason implements Reason {
     NO_SUCH_PROPOSAL("no open proposal has this number and this command: see kingcobra govern pending"),
     ID_HAS_RUN("proposal {0} has already run under this id, with a different command or with an answer that"
             + " is no longer stored: a new decision needs a new id"),
+    ALREADY_APPROVED("this key has approved the same command as proposal {0}, which is still open: complete or retract"
+            + " that one, or give a further decision its own id"),
     INVALID_PROPOSAL_ID("expected an id of at most 128 printable ASCII characters without spaces"),
     TOO_MANY_APPROVALS(
             "this key has {0} open approvals: ask the other key holders to approve those proposals, or retract"

@@ -44,6 +44,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  *   <li>It drops expired approvals, those of former keys, and the proposed changes of an earlier configuration.
  *   <li>It adds the approval to the proposal with this command and this number or id, or opens a proposal under the next number.
  *       Different commands under one id are separate proposals, so no key can occupy an id.
+ *       It refuses a key whose approval of an equal command without an id is still open.
  *   <li>Below the threshold, it stores the proposal. A change of the group is first tried and undone, so a wrong one is refused early.
  *   <li>At the threshold, it executes the command and ends all proposals with its id. A change of the group also ends all other changes.
  *       If the command is refused, the proposal stays open without the last approval.
@@ -165,6 +166,12 @@ public final class Approvals {
         if (command.getProposal() != 0 && !open.contains(found.number())) {
             return Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.NO_SUCH_PROPOSAL.with());
         }
+        Optional<Proposal> twin = approvedTwin(found, command, own.key(), decision);
+        if (twin.isPresent()) {
+            return Reply.refused(
+                    CoreStatus.PROPOSAL_REFUSED,
+                    CoreReason.ALREADY_APPROVED.with(twin.get().number()));
+        }
         Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
         if (authority().isMetBy(approved.approvers())
                 && (command.hasRequest() || approved.missingParties(authority()).isEmpty())) {
@@ -178,6 +185,17 @@ public final class Approvals {
         Reply trial = command.hasRequest() ? Reply.DONE : effect.get();
         journal.undoTo(mark);
         return trial.effective() ? keep(approved, own.key()) : trial;
+    }
+
+    /** The key's approval of an equal command without an id. It would let one decision run twice. */
+    private Optional<Proposal> approvedTwin(
+            Proposal proposal, AuthorityCommandProto command, ClientId key, Optional<ByteString> decision) {
+        return open.view().values().stream()
+                .filter(each ->
+                        each.number() != proposal.number() && command.getId().isEmpty())
+                .filter(each -> decisions.get(each.number()).equals(decision)
+                        && each.approvers().contains(key))
+                .findFirst();
     }
 
     /** A change ends all other changes. Otherwise a spare approval of an earlier one would let fewer keys undo it. */

@@ -117,6 +117,39 @@ class NamedProposalsTest {
     }
 
     @Test
+    void aRefusedProposalKeepsNoSpareApprovalsBesideItsRepetition() {
+        Mint burn = new Mint(-4);
+        pending(() -> as("a").call(burn));
+        Proposal first = as("b").proposals().get(0);
+        pending(() -> as("b").approve(first));
+        assertRefused(Reason.NEGATIVE, () -> as("c").approve(first));
+        decide(party -> party.withId("mint").call(TEN));
+
+        RefusedException again = assertThrows(RefusedException.class, () -> as("a").call(burn));
+        assertTrue(String.valueOf(again.getMessage()).contains("as proposal 1"), again::toString);
+        pending(() -> as("c").call(burn));
+        Proposal second = as("c").proposals().get(1);
+        assertRefused(CoreStatus.PROPOSAL_REFUSED, () -> as("b").approve(second));
+
+        List.of("a", "b").forEach(party -> as(party).retract());
+        pending(() -> as("a").approve(second));
+        as("b").approve(second);
+        assertRefused(CoreStatus.PROPOSAL_REFUSED, () -> as("d").approve(first));
+        assertEquals(6, supply());
+    }
+
+    @Test
+    void aKeyRenewsItsApprovalAndRepeatsACommandUnderAnIdOrAfterItsRun() {
+        pending(() -> as("a").call(TEN));
+        Proposal first = as("a").proposals().get(0);
+        List.of("a", "b").forEach(party -> pending(() -> as(party).approve(first)));
+        decide(party -> party.withId("another").call(TEN));
+        as("c").approve(first);
+        pending(() -> as("a").call(TEN));
+        assertEquals(20, supply());
+    }
+
+    @Test
     void aSquatterNeitherBlocksNorHijacksAnId() {
         Mint greedy = new Mint(999);
         pending(() -> send("d", "x", greedy));
