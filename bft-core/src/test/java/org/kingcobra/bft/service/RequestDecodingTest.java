@@ -46,6 +46,7 @@ class RequestDecodingTest {
 
     record Trick(String kind) implements Command<String> {
         Trick {
+            checkArgument(kind.length() < 1_000, "expected less than 1,000 characters, got %s", kind.length());
             RefusedException.unless(!kind.equals("closed"), Refusal.CLOSED);
             checkArgument(!kind.equals("local"), new Object());
             checkArgument(!kind.equals("long"), "\n".repeat(100_000));
@@ -103,6 +104,15 @@ class RequestDecodingTest {
         assertEquals("the constructor of Price rejects its fields: the amount must be positive", outcome(pay("-1.00")));
         assertTrue(execute(trick("closed")).is(Refusal.CLOSED));
         assertTrue(outcome(trick("long")).matches("[ -~]{100,4000}"));
+    }
+
+    @Test
+    void theReasonAlsoReachesTheCallerOfALargeRequest() {
+        for (int length : new int[] {2_000, 2_100, 4_090, 5_000, 50_000}) {
+            assertEquals(
+                    "the constructor of Trick rejects its fields: expected less than 1,000 characters, got " + length,
+                    outcome(trick("x".repeat(length))));
+        }
     }
 
     @Test

@@ -34,15 +34,12 @@ import org.kingcobra.bft.model.Digest;
  * Writes records, maps and lists as JSON in ASCII, so that untrusted text cannot act on a terminal.
  *
  * <p>A record's components keep their names and their order. One that is null is left out, and an empty {@link Optional}
- * is written as null. Keys and digests are hexadecimal, and a {@link ByteString} is Base64. The record of a command's
+ * is written as null. Keys and digests are hexadecimal, and a {@link ByteString} is Base64. The object of a command's
  * {@code --json} begins with {@code schema} and {@code version} (docs/reference/client-commands.md).
  */
 public final class JsonOutput {
     /** Text that is JSON already. */
     public record Raw(String json) {}
-
-    /** A component that is a record, whose components join those of its owner. */
-    public record Inline(Record members) {}
 
     private static final List<Form<?>> FORMS = List.of(
             new Form<>(Raw.class, raw -> raw),
@@ -89,18 +86,14 @@ public final class JsonOutput {
     }
 
     /** Jackson jr 2.22.4 takes a record's accessors for getters, and would write {@code isFinal} as {@code final}. */
-    private static Map<String, Object> components(Record value) {
-        Map<String, Object> object = new LinkedHashMap<>();
+    private static Map<String, @Nullable Object> components(Record value) {
+Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (RecordComponent component : value.getClass().getRecordComponents()) {
             Method accessor = component.getAccessor();
             accessor.setAccessible(true);
             try {
-                Object member = accessor.invoke(value);
-                object.putAll(
-                        member instanceof Inline(Record members)
-                                ? components(members)
-                                : Collections.singletonMap(component.getName(), member));
-            } catch (ReflectiveOperationException e) {
+                object.put(component.getName(), accessor.invoke(value));
+} catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("cannot read " + component, e);
             }
         }

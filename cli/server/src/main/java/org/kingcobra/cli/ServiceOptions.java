@@ -84,11 +84,11 @@ public final class ServiceOptions {
     }
 
     /** All services of a group with these settings. A group without settings has no standard services. */
-    public List<Mount> mounts(Map<String, String> settings, Genesis genesis) throws UsageException {
+    public List<Mount> mounts(Map<String, String> settings, Genesis genesis) {
         return mounts(settings, Optional.of(genesis));
     }
 
-    private List<Mount> mounts(Map<String, String> settings, Optional<Genesis> genesis) throws UsageException {
+    private List<Mount> mounts(Map<String, String> settings, Optional<Genesis> genesis) {
         groupSettings = settings;
         load(genesis);
         List<Mount> all = new ArrayList<>(typed);
@@ -105,7 +105,7 @@ public final class ServiceOptions {
      *
      * @throws UsageException if no service reads a setting, or a service needs a missing one or is not deterministic
      */
-    public List<Mount> checkedMounts(Map<String, String> settings, Optional<Genesis> genesis) throws UsageException {
+    public List<Mount> checkedMounts(Map<String, String> settings, Optional<Genesis> genesis) {
         List<Mount> all = mounts(settings, genesis);
         try {
             if (all.stream().noneMatch(mount -> mount.name().equals(Ledger.NAME))) {
@@ -127,7 +127,7 @@ public final class ServiceOptions {
             }
         } catch (IOException | IllegalArgumentException e) {
             throw new UsageException(
-                    String.valueOf(e.getMessage()).lines().map(SafeText::line).collect(Collectors.joining("\n")));
+                    String.valueOf(e.getMessage()).lines().toList());
         }
         return all;
     }
@@ -142,12 +142,12 @@ public final class ServiceOptions {
     }
 
     /** The named services alone. */
-    public List<Mount> named() throws UsageException {
+    public List<Mount> named() {
         load(Optional.empty());
         return Stream.concat(others.stream(), typed.stream()).toList();
     }
 
-    private void load(Optional<Genesis> genesis) throws UsageException {
+    private void load(Optional<Genesis> genesis) {
         typed.clear();
         others.clear();
         if (isEmpty()) {
@@ -174,11 +174,11 @@ public final class ServiceOptions {
     }
 
     /** Loads another class from the {@code --class-path}, and makes its loader that of the current thread. */
-    public Class<?> loadClass(String name) throws UsageException, ClassNotFoundException {
+    public Class<?> loadClass(String name) throws ClassNotFoundException {
         return find(name, sharedLoader());
     }
 
-    private ClassLoader sharedLoader() throws UsageException {
+    private ClassLoader sharedLoader() {
         if (classLoader == null) {
             classLoader = loader(classPath);
         }
@@ -250,7 +250,7 @@ public final class ServiceOptions {
     }
 
     /** The loader for the entries of a {@code --class-path}. It stays open as long as the process runs. */
-    public static ClassLoader loader(List<String> classPath) throws UsageException {
+    public static ClassLoader loader(List<String> classPath) {
         List<URL> urls = new ArrayList<>();
         for (String entry : classPath) {
             try {

@@ -113,7 +113,7 @@ public final class BenchCommand extends Subcommand {
     private boolean json;
 
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() {
         if (html != null) {
             OutputFile.check(html);
         }
@@ -132,7 +132,7 @@ public final class BenchCommand extends Subcommand {
         return requireNonNull(spec().mixins().get("load")).optionsMap().containsKey(name);
     }
 
-    private int measureOperation(List<String> given) throws UsageException {
+    private int measureOperation(List<String> given) {
         String first = given.stream().filter(this::isLoadOption).findFirst().orElseThrow();
         for (String name : given) {
             expect(
@@ -148,7 +148,7 @@ public final class BenchCommand extends Subcommand {
         return new LoadRun(load, out(), err()).run(json, html);
     }
 
-    private int measureLibrary() throws UsageException {
+    private int measureLibrary() {
         checkOptions();
         Optional<String> otherBuild = UsageException.checked(
                 "invalid --against: ", () -> Optional.ofNullable(against).map(ClassPaths::other));

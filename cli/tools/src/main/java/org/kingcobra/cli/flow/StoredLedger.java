@@ -63,8 +63,7 @@ final class StoredLedger {
      * @param warnings told if the newest payments are left out
      * @param notes told why a history was not used; the payments' numbers show whether that has lost any
      */
-    void read(Optional<Path> input, Consumer<Hop> consumer, Consumer<String> warnings, Consumer<String> notes)
-            throws UsageException, IOException, MalformedStateException {
+    void read(Optional<Path> input, Consumer<Hop> consumer, Consumer<String> warnings, Consumer<String> notes) throws IOException, MalformedStateException {
         Optional<GroupConfig> config = config(input);
         HopCollector hops = new HopCollector(consumer);
         if (input.isEmpty()) {
@@ -100,7 +99,7 @@ final class StoredLedger {
         return mount.name().equals(Ledger.NAME);
     }
 
-    private Optional<GroupConfig> config(Optional<Path> input) throws UsageException, IOException {
+    private Optional<GroupConfig> config(Optional<Path> input) throws IOException {
         if (!namesHistory() && historiesIn(input.orElseThrow()).isEmpty()) {
             return Optional.empty();
         }
@@ -127,8 +126,7 @@ final class StoredLedger {
     }
 
     private static StoredGroup.Restored restore(
-            StoredGroup stored, Optional<List<Mount>> all, Consumer<String> warnings)
-            throws UsageException, IOException, MalformedStateException {
+            StoredGroup stored, Optional<List<Mount>> all, Consumer<String> warnings) throws IOException, MalformedStateException {
         Mount ledger = Stream.concat(all.orElse(List.of()).stream(), StandardServices.ledgerOf(stored.group()).stream())
                 .filter(StoredLedger::isLedger)
                 .findFirst()

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution.typed;
 
+import org.kingcobra.bft.model.Digest;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
@@ -31,6 +32,21 @@ public record Explain(ByteString payload) {
 
     private static final int TIMEOUT_SECONDS = 5;
 
+    /** A larger body may not fit into an unordered read, beside its name and the hashes of its types. */
+    public static final int BODY_BYTES_MAX = Limits.UNORDERED_QUERY_BYTES_MAX / 2;
+
+    /** No encoding begins with this byte, because no field has the number 0. */
+    private static final ByteString DIGEST_MARK = ByteString.copyFrom(new byte[1]);
+
+    /** The short request that stands for a large one. A replica that has just refused that one remembers why. */
+    public static NamedRequest shortened(NamedRequest request) {
+        return new NamedRequest(request.name(), DIGEST_MARK.concat(Digest.of(request.body()).bytes()));
+    }
+
+    public static boolean isShortened(NamedRequest request) {
+        return request.body().startsWith(DIGEST_MARK) && request.body().size() == 1 + Digest.ZERO.bytes().size();
+    }
+
     /** A replica's answer: one printable line of bounded length. */
     public static Reply answer(Throwable failure) {
         return Reply.done(SafeText.line(Objects.requireNonNullElse(
@@ -39,14 +55,18 @@ public record Explain(ByteString payload) {
 
     /**
      * Adds the reason to the refusal of a malformed request, for a caller that lacks the service's classes. The result is for
-     * people. It is the reply itself for any other status, for a request that is too large for an unordered read, or if the
+     * people. It is the reply itself for any other status, or if the
      * replicas do not give one reason in time.
      */
     public static Reply withReason(Client client, int tag, ByteString payload, Reply reply) {
         if (tag != NamedRequest.TAG || !reply.is(CoreStatus.MALFORMED_COMMAND)) {
             return reply;
         }
-        ByteString query = NamedRequest.payloadOf(new Explain(payload));
+        ByteString asked = NamedRequest.decode(payload)
+                .filter(request -> request.body().size() > BODY_BYTES_MAX)
+                .map(request -> shortened(request).encode())
+                .orElse(payload);
+        ByteString query = NamedRequest.payloadOf(new Explain(asked));
         try {
             for (int i = 0; i < TRIES && query.size() <= Limits.UNORDERED_QUERY_BYTES_MAX; i++) {
                 Reply reason = untyped(client).submitRead(tag, query).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
