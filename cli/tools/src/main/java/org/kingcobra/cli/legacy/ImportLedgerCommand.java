@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import-ledger",
-        description = "Validates and converts a ledger in the legacy HyperLedger text format of KingCobra's design"
-                + " notes. It checks that each payer owned the coin that it spent.",
+        description = "Validates and converts a ledger in the legacy HyperLedger text format of KingCobra's"
+                + " prototype. It checks that each payer owned the coin that it spent.",
         footer = {"", "Exit status: 1 if a line is rejected or the edges file differs."})
 public final class ImportLedgerCommand extends Subcommand {
     @Parameters(
