@@ -67,6 +67,21 @@ class EventFeedTest {
     }
 
     @Test
+    void anIdleListenerKeepsUpWithTheEventsOfOtherSubjects() {
+        ServiceHarness group = ServiceHarness.with(Diary.retaining(2));
+        Client client = group.client("alice");
+        client.on(Written.class, "rare", event -> heard.add(event.text())).onFailure(failures::add);
+        for (int i = 0; i < 5; i++) {
+            client.call(new Diary.WriteAbout("busy", "other"));
+            group.advance(EventFeed.PAUSE);
+        }
+        client.call(new Diary.WriteAbout("rare", "own"));
+
+        assertEquals(List.of("own"), heard);
+        assertEquals(List.of(), failures);
+    }
+
+    @Test
     void aListenerWithoutACallbackEndsAtAGap() {
         Client client = ServiceHarness.with(Diary.retaining(2)).client("alice");
         Client.Subscription subscription = client.on(Written.class, event -> {
