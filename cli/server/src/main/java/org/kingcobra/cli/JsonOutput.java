@@ -17,7 +17,6 @@ import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,13 +86,13 @@ public final class JsonOutput {
 
     /** Jackson jr 2.22.4 takes a record's accessors for getters, and would write {@code isFinal} as {@code final}. */
     private static Map<String, @Nullable Object> components(Record value) {
-Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (RecordComponent component : value.getClass().getRecordComponents()) {
             Method accessor = component.getAccessor();
             accessor.setAccessible(true);
             try {
                 object.put(component.getName(), accessor.invoke(value));
-} catch (ReflectiveOperationException e) {
+            } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("cannot read " + component, e);
             }
         }

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -126,8 +125,7 @@ public final class ServiceOptions {
                         .ifPresent(advice -> spec.commandLine().getErr().println("kingcobra: " + advice));
             }
         } catch (IOException | IllegalArgumentException e) {
-            throw new UsageException(
-                    String.valueOf(e.getMessage()).lines().toList());
+            throw new UsageException(String.valueOf(e.getMessage()).lines().toList());
         }
         return all;
     }

@@ -85,8 +85,7 @@ final class HttpRoutes {
     /** The event of a path as JSON. It is empty if the bytes do not fit this version. */
     Optional<String> decode(String path, ByteString bytes) {
         return Optional.ofNullable(byPath.get(path))
-                .flatMap(entry ->
-                        JsonDecoder.decoded(schema, bytes, _ -> entry.type()));
+                .flatMap(entry -> JsonDecoder.decoded(schema, bytes, _ -> entry.type()));
     }
 
     /** Whether the entry can be asked for with GET: an event, or a query whose fields fit into a URL's parameters. */

@@ -56,7 +56,8 @@ final class TypedVerbs {
                 allowsCommands || entry.kind() == Kind.QUERY,
                 "%s is a command: expected call, and a key that signs it (--as NAME)",
                 name);
-        ByteString payload = new JsonEncoder(schema, names.keys()).payload(entry, words.size() > 1 ? words.get(1) : "{}");
+        ByteString payload =
+                new JsonEncoder(schema, names.keys()).payload(entry, words.size() > 1 ? words.get(1) : "{}");
         if (entry.kind() != Kind.QUERY) {
             return new Interpreter.Plan(NamedRequest.TAG, payload, name);
         }

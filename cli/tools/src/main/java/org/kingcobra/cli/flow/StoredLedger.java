@@ -63,7 +63,8 @@ final class StoredLedger {
      * @param warnings told if the newest payments are left out
      * @param notes told why a history was not used; the payments' numbers show whether that has lost any
      */
-    void read(Optional<Path> input, Consumer<Hop> consumer, Consumer<String> warnings, Consumer<String> notes) throws IOException, MalformedStateException {
+    void read(Optional<Path> input, Consumer<Hop> consumer, Consumer<String> warnings, Consumer<String> notes)
+            throws IOException, MalformedStateException {
         Optional<GroupConfig> config = config(input);
         HopCollector hops = new HopCollector(consumer);
         if (input.isEmpty()) {
@@ -126,7 +127,8 @@ final class StoredLedger {
     }
 
     private static StoredGroup.Restored restore(
-            StoredGroup stored, Optional<List<Mount>> all, Consumer<String> warnings) throws IOException, MalformedStateException {
+            StoredGroup stored, Optional<List<Mount>> all, Consumer<String> warnings)
+            throws IOException, MalformedStateException {
         Mount ledger = Stream.concat(all.orElse(List.of()).stream(), StandardServices.ledgerOf(stored.group()).stream())
                 .filter(StoredLedger::isLedger)
                 .findFirst()

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.execution.typed;
 
-import org.kingcobra.bft.model.Digest;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +13,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.Namespace;
 
@@ -40,11 +40,13 @@ public record Explain(ByteString payload) {
 
     /** The short request that stands for a large one. A replica that has just refused that one remembers why. */
     public static NamedRequest shortened(NamedRequest request) {
-        return new NamedRequest(request.name(), DIGEST_MARK.concat(Digest.of(request.body()).bytes()));
+        return new NamedRequest(
+                request.name(), DIGEST_MARK.concat(Digest.of(request.body()).bytes()));
     }
 
     public static boolean isShortened(NamedRequest request) {
-        return request.body().startsWith(DIGEST_MARK) && request.body().size() == 1 + Digest.ZERO.bytes().size();
+        return request.body().startsWith(DIGEST_MARK)
+                && request.body().size() == 1 + Digest.ZERO.bytes().size();
     }
 
     /** A replica's answer: one printable line of bounded length. */
