@@ -1,17 +1,12 @@
 package org.kingcobra.cli.bench;
 
-import com.google.common.collect.Lists;
-import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
-import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Window;
-import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.report.Figure;
-import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;
+import org.kingcobra.cli.JsonObject;
 import org.kingcobra.cli.JsonOutput;
 
 /** The report as one JSON object. docs/internals/benchmarks.md lists its fields. */
@@ -19,94 +14,55 @@ final class JsonReport {
     static final String SCHEMA = "kingcobra.bench";
     static final int VERSION = 1;
 
-    private record Json(
-            String schema,
-            int version,
-            List<String> summary,
-            Machine machine,
-            String engine,
-            WindowPlan pace,
-            List<RowJson> rows,
-            List<FigureJson> figures) {}
-
-    private record RowJson(
-            String name,
-            String title,
-            String unit,
-            @Nullable Map<String, Integer> parameters,
-            Spread perSecond,
-            List<Double> windowsPerSecond,
-            @Nullable Double cpuMicros,
-            @Nullable Double cpuMicrosWithoutCompiler,
-            @Nullable Double p50Millis,
-            @Nullable Double p99Millis,
-            @Nullable Double bytesPerOperation,
-            List<RatioJson> ratios,
-            @Nullable List<BenchRow.PeerRatio> cpuRatios) {}
-
-    private record RatioJson(
-            String peer,
-            Spread times,
-            @Nullable Spread p50Times,
-            @Nullable Spread p99Times) {}
-
-    private record FigureJson(
-            String name,
-            double value,
-            String unit,
-            @Nullable Double atMost,
-            @Nullable Double atLeast,
-            @Nullable Boolean met) {}
-
     private JsonReport() {}
 
     static String of(Report report) {
-        return JsonOutput.of(new Json(
-                SCHEMA,
-                VERSION,
-                report.summary(),
-                report.machine(),
-                report.engine(),
-                report.pace(),
-                Lists.transform(report.rows(), row -> row(report, row)),
-                Lists.transform(report.figures(), JsonReport::figure)));
+        return JsonOutput.of(JsonObject.document(SCHEMA, VERSION)
+                .with("summary", report.summary())
+                .with("machine", report.machine())
+                .with("engine", report.engine())
+                .with("pace", report.pace())
+                .withEach("rows", report.rows(), row -> row(report, row))
+                .withEach("figures", report.figures(), JsonReport::figure));
     }
 
-    private static FigureJson figure(Figure figure) {
-        Double target = orNull(figure.target());
-        return new FigureJson(
-                figure.name(),
-                figure.value(),
-                figure.unit(),
-                figure.isUpperBound() ? target : null,
-                figure.isUpperBound() ? null : target,
-                target == null ? null : figure.isMet());
+    private static JsonObject figure(Figure figure) {
+        return new JsonObject()
+                .with("name", figure.name())
+                .with("value", figure.value())
+                .with("unit", figure.unit())
+                .withPresent(figure.isUpperBound() ? "atMost" : "atLeast", boxed(figure.target()))
+                .withPresent("met", boxed(figure.target()).map(_ -> figure.isMet()));
     }
 
-    private static RowJson row(Report report, BenchRow row) {
-        return new RowJson(
-                row.name(),
-                row.title(),
-                row.unit(),
-                row.parameters().isEmpty() ? null : row.parameters(),
-                row.perSecond(),
-                Lists.transform(row.windows(), Window::perSecond),
-                orNull(row.cpuMicros()),
-                orNull(row.cpuMicrosWithoutCompiler()),
-                orNull(row.latencyMillis(50)),
-                orNull(row.latencyMillis(99)),
-                row.isAllocationMeasured() ? row.bytesPerOperation() : null,
-                Lists.transform(
-                        row.ratios(),
-                        ratio -> new RatioJson(
-                                ratio.peer(),
-                                ratio.times(),
-                                report.latencyRatio(row, ratio.peer(), 50).orElse(null),
-                                report.latencyRatio(row, ratio.peer(), 99).orElse(null))),
-                row.cpuRatios().isEmpty() ? null : row.cpuRatios());
+    private static JsonObject row(Report report, BenchRow row) {
+        return new JsonObject()
+                .with("name", row.name())
+                .with("title", row.title())
+                .with("unit", row.unit())
+                .withPresent("parameters", Optional.of(row.parameters()).filter(all -> !all.isEmpty()))
+                .with("perSecond", row.perSecond())
+                .withEach("windowsPerSecond", row.windows(), Window::perSecond)
+                .withPresent("cpuMicros", boxed(row.cpuMicros()))
+                .withPresent("cpuMicrosWithoutCompiler", boxed(row.cpuMicrosWithoutCompiler()))
+                .withPresent("p50Millis", boxed(row.latencyMillis(50)))
+                .withPresent("p99Millis", boxed(row.latencyMillis(99)))
+                .withPresent(
+                        "bytesPerOperation",
+                        Optional.of(row).filter(BenchRow::isAllocationMeasured).map(BenchRow::bytesPerOperation))
+                .withEach("ratios", row.ratios(), ratio -> ratio(report, row, ratio))
+                .withPresent("cpuRatios", Optional.of(row.cpuRatios()).filter(all -> !all.isEmpty()));
     }
 
-    private static @Nullable Double orNull(OptionalDouble value) {
-        return value.isPresent() ? value.getAsDouble() : null;
+    private static JsonObject ratio(Report report, BenchRow row, BenchRow.PeerRatio ratio) {
+        return new JsonObject()
+                .with("peer", ratio.peer())
+                .with("times", ratio.times())
+                .withPresent("p50Times", report.latencyRatio(row, ratio.peer(), 50))
+                .withPresent("p99Times", report.latencyRatio(row, ratio.peer(), 99));
+    }
+
+    private static Optional<Double> boxed(OptionalDouble value) {
+        return value.stream().boxed().findFirst();
     }
 }
