@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 3e08c5f454241471956c8a13060282794e054201f292c12d47fb7675bee32d25
+group: f4ed2ac185b63ee3a84e553252d95e8f46ab68c69de35814f4b873dfda9759d0
 replicas:
-  0: localhost:22001
+  0: localhost:27001
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 2428ea1c750c4e66e506efb551ce700b7a43aae3ce2306d36880d104de203e9d
-  authority: 353225f586233204451f94c1ac6e16700c8e002e31a9799f64f93360a0563773
+  nonce: cc1c3d3ff134dd7cc313b8d872aeade07a43aae3ce2306d36880d104de203e9d
+  authority: 1ad9fe8f2e2424041ae62369a362b92c9976f3c801275293fe6e39b4ca615c6d
   keys:
-    0: a284d9715c1f261e3cf1d374317c273aadaef5e6d2b012ef58eacbe2178a4c90
+    0: e7fb0a86ddfae0cecc75e905ce3ba1ac49402887bf3987a729867b5102f75f41
   parties: acme
   operators: acme
 rules:
