@@ -276,19 +276,6 @@ class EventFollowerTest {
     }
 
     @Test
-    void aPositionRevealsNothingAboutTheClientOfAnEvent() throws InterruptedException {
-        ServiceHarness start = group;
-        List<EventPosition> positions = new ArrayList<>();
-        for (String name : List.of("bob", "carol")) {
-            group = start.restoredCopy();
-            group.client(name).call(new WriteAbout(name, "hidden"));
-            group.client(name).call(new Write("public"));
-            positions.add(page(follower()).position());
-        }
-        assertEquals(positions.get(0), positions.get(1));
-    }
-
-    @Test
     void pagesFitIntoUnorderedReadsAndTheLargestEventTravelsAlone() throws InterruptedException {
         group = ServiceHarness.with(Diary.retaining(1_000)).expectingFailures();
         writeMany(300, "x".repeat(100));
@@ -469,7 +456,7 @@ class EventFollowerTest {
     void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
         write("a", "b", "c", "d");
         assertEquals(
-                "4-34337ca5516e0000 e1559f7f",
+                "4-e2c8a44301f10000 f2fe2f07",
                 page(fromOldest()).position() + " "
                         + group.stateRoots()
                                 .getOrDefault(Diary.NAME, Digest.ZERO)

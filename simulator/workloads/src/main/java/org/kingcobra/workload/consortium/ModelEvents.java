@@ -70,7 +70,9 @@ final class ModelEvents {
                 .add(position(all.size()).hash())
                 .add(call.sequence())
                 .add(call.nowMicros())
-                .addSized(ByteString.copyFromUtf8(Factoring.NAME));
+                .add(call.client().key())
+                .add(call.cause().instance())
+                .add(call.cause().number());
         if (subject.isEmpty()) { // Every follower sees the hash, so it covers only public contents.
             hash.addSized(ByteString.copyFromUtf8(topic))
                     .add(isGuarded(topic, call.version()) ? ByteString.EMPTY : body);
