@@ -18,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bench.load.internal.LoadFailedException;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
@@ -54,7 +56,7 @@ class JobsIT {
                 .value();
     }
 
-    /** A payroll pays 1, 2 and 3, and a trade costs 5. A claimant that wins gets everything back. */
+    /** A payroll pays 1, 2 and 3, and a trade costs 5. */
     @ParameterizedTest
     @CsvSource({
         "JAVA, PAY, 6",
@@ -69,8 +71,7 @@ class JobsIT {
         "HTTP, QUEUE, 0",
         "HTTP, TOPIC, 0",
         "JAVA, FOLLOW, 0",
-        "HTTP, FOLLOW, 0",
-        "JAVA, DISPUTE, 0"
+        "HTTP, FOLLOW, 0"
     })
     void eachRunOfAJobCostsTheCallerItsPrice(DoorKind kind, Job job, long price) throws Exception {
         Job.Run run = job.prepare(site, door(kind), SIZE);
@@ -78,6 +79,14 @@ class JobsIT {
         run.run();
         run.run();
         assertEquals(2 * price, before - balance());
+    }
+
+    @Test
+    void aDisputeEndsWithAVerdictForTheCaller() throws Exception {
+        Job.DISPUTE.prepare(site, door(DoorKind.JAVA), 1).run();
+        Verdict verdict = site.caller().call(new LookUpVerdict(1));
+        assertEquals(Optional.of(site.caller().id()), verdict.victim());
+        assertEquals(Optional.of(Verdict.Outcome.UPHELD), verdict.outcome());
     }
 
     @Test
