@@ -17,6 +17,7 @@ import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ChannelRules.Unit;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
 
@@ -47,7 +48,17 @@ final class SensorJob implements Job.Run {
         sensors = IntStream.range(0, SENSORS)
                 .mapToObj(number -> new Sensor(door.caller(), "sensor" + number, /* bridged= */ true))
                 .toList();
-        ChannelRules rules = new ChannelRules(
+        ChannelRules rules = rulesFromNextRound();
+        List<String> names = Stream.generate(() -> "channel" + site.newNumber())
+                .limit(Math.ceilDiv(size, SENSORS))
+                .toList();
+        site.inParallel(names.size(), number -> site.caller().call(new CreateChannel(names.get(number), rules)));
+        channels = names;
+        sender = door.sensors(names);
+    }
+
+    private ChannelRules rulesFromNextRound() {
+        return new ChannelRules(
                 new Unit("Cel", 1),
                 sensors,
                 SENSORS / 4,
@@ -56,12 +67,6 @@ final class SensorJob implements Job.Run {
                 new CloseRule(Duration.ofMillis(PERIOD_MILLIS), Duration.ofMillis(GRACE_MILLIS)),
                 nextMillis / PERIOD_MILLIS,
                 Optional.of(HalfWidth.of(BigDecimal.ONE)));
-        List<String> names = Stream.generate(() -> "channel" + site.newNumber())
-                .limit(Math.ceilDiv(size, SENSORS))
-                .toList();
-        site.inParallel(names.size(), number -> site.caller().call(new CreateChannel(names.get(number), rules)));
-        channels = names;
-        sender = door.sensors(names);
     }
 
     List<String> channels() {
@@ -71,8 +76,11 @@ final class SensorJob implements Job.Run {
     @Override
     public void run() throws InterruptedException {
         long now = System.currentTimeMillis();
-        if (now - nextMillis > LAG_MILLIS_MAX) {
+        if (now - nextMillis > LAG_MILLIS_MAX) { // Only new rules skip rounds without waiting for their grace.
             nextMillis = now;
+            ChannelRules rules = rulesFromNextRound();
+            site.inParallel(
+                    channels.size(), number -> site.caller().call(new ReconfigureChannel(channels.get(number), rules)));
         }
         Thread.sleep(Math.max(0, nextMillis - now - LEAD_MILLIS_MAX));
         Instant time = Instant.ofEpochMilli(nextMillis);
