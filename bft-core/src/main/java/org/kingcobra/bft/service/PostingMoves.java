@@ -123,7 +123,7 @@ final class PostingMoves {
         }
 
         private boolean isAhead(SortKey key) {
-            return position == null || direction * key.compareTo(position) > 0;
+            return position == null || Integer.signum(key.compareTo(position)) == direction;
         }
 
         private Map.@Nullable Entry<SortKey, ByteString> firstUnread() {
