@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  *
  * <p><b>Parts.</b> A snapshot consists of numbered parts. Part 0 is written at every checkpoint, and a small state needs
  * no other. A large state is divided into many parts, such as ranges of keys. A checkpoint then writes only those that
- * were reported to {@link Context#changed}.
+ * were reported to {@link Context#changed}. Each part that is not empty takes about 400 bytes of heap.
  *
  * <p><b>Determinism.</b> The rules of {@link StateMachine} apply. The determinism check allows files and JDBC in this
  * class, and does not look into libraries. It cannot see a query's order or a clock within SQL, so give each query a total
@@ -32,9 +32,6 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public interface DatabaseStateMachine {
-    /** The number of parts that a snapshot can have. Each part that is not empty takes about 400 bytes of heap. */
-    int PARTS_MAX = 1 << 18;
-
     /**
      * Executes one command, as {@link StateMachine#apply} does.
      *
@@ -126,8 +123,7 @@ public interface DatabaseStateMachine {
          * Reports that the running command changes a part, so that the next checkpoint writes it. A change that is not
          * reported is lost at the next start. Part 0 needs no report.
          *
-         * @param part the number of the part
-         * @throws IndexOutOfBoundsException if it is negative, or not below {@link #PARTS_MAX}
+         * @param part the number of the part, which may be any {@code int}
          */
         void changed(int part);
     }

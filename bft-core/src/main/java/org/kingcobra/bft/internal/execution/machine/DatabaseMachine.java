@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.execution.machine;
 import com.google.protobuf.ByteString;
 import java.io.IOError;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.kingcobra.bft.DatabaseStateMachine;
@@ -22,7 +21,7 @@ public final class DatabaseMachine extends HostedMachine<DatabaseStateMachine> {
             implements DatabaseStateMachine.Context {
         @Override
         public void changed(int part) {
-            state.changed(Objects.checkIndex(part, DatabaseStateMachine.PARTS_MAX));
+            state.changed(part);
         }
     }
 

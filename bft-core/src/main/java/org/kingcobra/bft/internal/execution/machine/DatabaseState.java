@@ -6,13 +6,14 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import java.io.IOError;
 import java.util.ArrayDeque;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +50,11 @@ public final class DatabaseState implements ReplicatedCollection {
     private Changes changes = new Changes();
 
     private static final class Changes {
-        final BitSet parts = new BitSet();
+        final SortedSet<Integer> parts = new TreeSet<>();
         boolean coversAll;
 
         void add(Changes others) {
-            parts.or(others.parts);
+            parts.addAll(others.parts);
             coversAll |= others.coversAll;
         }
     }
@@ -64,7 +65,7 @@ public final class DatabaseState implements ReplicatedCollection {
     }
 
     void changed(int part) {
-        changes.parts.set(part);
+        changes.parts.add(part);
     }
 
     void changedAll() {
@@ -117,20 +118,20 @@ public final class DatabaseState implements ReplicatedCollection {
     }
 
     /** Returns the parts that the machine has reported so far, such as those that its constructor has filled. */
-    BitSet loadInto(DatabaseStateMachine empty) {
+    SortedSet<Integer> loadInto(DatabaseStateMachine empty) {
         parts.forEach((part, own) -> call(() -> {
             empty.restore(part, PartDirectory.bytesOf(own));
             return true;
         }));
-        BitSet reported = changes.parts;
+        SortedSet<Integer> reported = changes.parts;
         changes = new Changes();
         return reported;
     }
 
     /** Later checkpoints skip the unchanged parts, so they would never reveal a part that was restored wrongly. */
-    private void requireSameBytes(BitSet all) throws MalformedStateException {
-        all.set(0);
-        parts.keySet().forEach(all::set);
+    private void requireSameBytes(SortedSet<Integer> all) throws MalformedStateException {
+        all.add(0);
+        all.addAll(parts.keySet());
         ListMultimap<Integer, Digest> written = ArrayListMultimap.create(parts.size(), 1);
         Snapshot snapshot = openSnapshot();
         PartWriter writer =
@@ -141,7 +142,7 @@ public final class DatabaseState implements ReplicatedCollection {
         if (failure.isPresent()) {
             throw unchecked(failure.get());
         }
-        for (int part : all.stream().toArray()) {
+        for (int part : all) {
             if (!written.get(part).equals(Lists.transform(parts.getOrDefault(part, List.of()), Page::digest))) {
                 throw new MalformedStateException("after restoring its snapshot, the state machine writes other bytes"
                         + " for part " + part + ". It must restore all that it writes, and write it in a fixed order");
@@ -217,7 +218,7 @@ public final class DatabaseState implements ReplicatedCollection {
                 parts.forEach((part, pages) -> {
                     for (Page page : pages) {
                         if (wanted.coversAll || page.isLost()) {
-                            wanted.parts.set(part);
+                            wanted.parts.add(part);
                         }
                     }
                 });
@@ -259,9 +260,8 @@ public final class DatabaseState implements ReplicatedCollection {
                 failure = thrown.get();
                 (unfinished.isEmpty() ? changes : unfinished.element().wanted).add(wanted);
             } else {
-                wanted.parts.stream()
-                        .forEach(part -> parts.compute(
-                                part, (_, _) -> written.containsKey(part) ? List.copyOf(written.get(part)) : null));
+                wanted.parts.forEach(part -> parts.compute(
+                        part, (_, _) -> written.containsKey(part) ? List.copyOf(written.get(part)) : null));
                 result = PartDirectory.encode(parts, journal.pageBytes());
             }
             written.clear();

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.DatabaseStateMachine;
 import org.kingcobra.bft.internal.storage.state.ContentChunker;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -53,10 +52,7 @@ final class PartDirectory {
                 int part = in.readUInt32();
                 int count = in.readUInt32();
                 total += count;
-                if (part <= (counts.isEmpty() ? -1 : counts.lastKey())
-                        || part >= DatabaseStateMachine.PARTS_MAX
-                        || count < 1
-                        || total >= pages.size()) {
+                if ((!counts.isEmpty() && part <= counts.lastKey()) || count < 1 || total >= pages.size()) {
                     throw new MalformedStateException("expected ascending parts within " + pages.size() + " pages");
                 }
                 counts.put(part, count);

@@ -3,8 +3,10 @@ package org.kingcobra.bft.internal.execution.machine;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
@@ -30,7 +32,7 @@ final class PartWriter {
     private record Piece(int part, Page page) {}
 
     private final Snapshot snapshot;
-    private final BitSet parts;
+    private final Iterator<Integer> parts;
     private final ObjIntConsumer<Page> receiver;
     private final ContentChunker chunker;
     private final BlockingQueue<Piece> queue = new ArrayBlockingQueue<>(QUEUED_PAGES_MAX);
@@ -50,24 +52,26 @@ final class PartWriter {
 
     private @Nullable Thread thread;
 
-    /** The part that is written next; negative at the end. */
-    private volatile int part;
+    /** The part that is being written. Only the writing thread uses it. */
+    private int part;
+
+    private volatile boolean hasMore;
 
     private volatile boolean isCancelled;
     private volatile @Nullable Throwable failure;
 
     /** @param receiver gets each page with the number of its part, in order */
-    PartWriter(Snapshot snapshot, BitSet parts, int pageBytes, ObjIntConsumer<Page> receiver) {
+    PartWriter(Snapshot snapshot, SortedSet<Integer> parts, int pageBytes, ObjIntConsumer<Page> receiver) {
         this.snapshot = snapshot;
-        this.parts = parts;
+        this.parts = List.copyOf(parts).iterator();
         this.receiver = receiver;
         this.chunker = new ContentChunker(pageBytes, chunk -> emit(Page.of(chunk)));
-        this.part = parts.nextSetBit(0);
+        this.hasMore = !parts.isEmpty();
     }
 
     void startThread(String name) {
         thread = Thread.ofPlatform().name(name).daemon().unstarted(() -> {
-            while (part >= 0) {
+            while (hasMore) {
                 writePart();
             }
         });
@@ -78,12 +82,13 @@ final class PartWriter {
     private void writePart() {
         try {
             requireWanted();
+            part = parts.next();
             snapshot.write(part, out);
             chunker.endStream();
-            part = parts.nextSetBit(part + 1);
+            hasMore = parts.hasNext();
         } catch (Throwable thrown) {
             failure = thrown;
-            part = -1;
+            hasMore = false;
         }
     }
 
@@ -111,10 +116,10 @@ final class PartWriter {
 
     /** Takes the pages that its thread has queued, or else writes one part. Returns whether all pages are received. */
     boolean step() {
-        if (thread == null && part >= 0) {
+        if (thread == null && hasMore) {
             writePart();
         }
-        boolean hasEnded = part < 0;
+        boolean hasEnded = !hasMore;
         for (int left = queue.size(); left > 0; left--) {
             Piece next = queue.remove();
             receiver.accept(next.page(), next.part());

@@ -131,6 +131,17 @@ class DatabaseStateTest {
     }
 
     @Test
+    void everyIntIsTheNumberOfAPart() throws MalformedStateException {
+        List<Integer> numbers = List.of(Integer.MIN_VALUE, -2, 0, 3_000_000, Integer.MAX_VALUE);
+        numbers.forEach(part -> first.apply(part + "=in " + part));
+        assertEquals(numbers, partsOfNextSnapshot(first));
+
+        List<String> before = numbers.stream().map(first::read).toList();
+        Instance second = restored(first.state.pages());
+        assertEquals(before, numbers.stream().map(second::read).toList());
+    }
+
+    @Test
     void theUnchangedPagesOfAPartAreNotStoredAgain() {
         String text = new Random(1).ints(5_000).mapToObj(Integer::toString).collect(Collectors.joining());
         first.apply("0=" + text);
