@@ -420,6 +420,7 @@ public final class EventFollower<E> implements AutoCloseable {
 
     /** The named query for the newest position. It asks for all subjects, so that no guard refuses it, but a later key does. */
     ByteString requestForNewest() {
+        seekToNewest(); // The events before its answer do not count as passed.
         List<String> topics = Stream.concat(
                         query.topics().stream().map(topic -> ReadEvents.allSubjectsOf(ReadEvents.nameOf(topic))),
                         query.topics().stream()

@@ -31,6 +31,7 @@ import org.kingcobra.bft.events.Diary.Written;
 import org.kingcobra.bft.events.PositionLostException.Reason;
 import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
@@ -263,6 +264,22 @@ class EventFollowerTest {
         client().call(new WriteAbout("", "own"));
         assertEquals(List.of("own"), texts(byClient.next()));
         assertEquals(List.of(true, false), List.of(byClient.isRestricted(), byClient.isDeniedAll()));
+    }
+
+    @Test
+    void aListenerThatStartsAfterHiddenEventsIsNotDeniedAll() {
+        group = ServiceHarness.with(Services.mount(Diary.NAME, service -> {
+            service.event(Written.class, (subject, reader) -> subject.equals("own"));
+            service.action(
+                    WriteAbout.class, (write, call) -> call.publish(write.subject(), new Written(0, write.text())));
+            return service;
+        }));
+        client().call(new WriteAbout("other", "hidden"));
+        EventFollower<Change> follower = EventFollower.of(client(), Diary.NAME, "own", Written.class);
+
+        var _ = follower.advance(UntypedClient.untyped(client()).read(NamedRequest.TAG, follower.requestForNewest()));
+
+        assertEquals(List.of(true, false), List.of(follower.isRestricted(), follower.isDeniedAll()));
     }
 
     @Test
