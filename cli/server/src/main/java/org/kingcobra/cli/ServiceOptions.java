@@ -92,6 +92,9 @@ public final class ServiceOptions {
         load(genesis);
         List<Mount> all = new ArrayList<>(typed);
         if (!others.isEmpty()) {
+            UsageException.check(
+                    added.equals("none"),
+                    "a state machine replaces the standard services: remove --add-standard-services");
             all.addAll(0, StandardServices.withRequestIds(others, settings));
         } else if (typed.isEmpty() || !settings.isEmpty()) {
             all.addAll(0, StandardServices.mounts(settings, added));

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.DatabaseStateMachine;
 import org.kingcobra.bft.Identities;
@@ -50,14 +53,18 @@ class ServiceOptionsTest {
         }
     }
 
-    private static Mount mountOf(Class<?> type) throws UsageException {
+    private static Mount mountOf(Class<?> type) {
+        return withOptions(options -> options.named().getFirst(), "--service", type.getName());
+    }
+
+    private static <T> T withOptions(Function<ServiceOptions, T> use, String... arguments) {
         ServiceOptions options = new ServiceOptions();
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         new CommandLine(CommandLine.Model.CommandSpec.create())
                 .addMixin("services", options)
-                .parseArgs("--service", type.getName());
+                .parseArgs(arguments);
         try {
-            return options.named().getFirst();
+            return use.apply(options);
         } finally {
             Thread.currentThread().setContextClassLoader(loader);
         }
@@ -68,6 +75,21 @@ class ServiceOptionsTest {
         try (ReplicaGroup group = Replicas.embedded(1, mountOf(Database.class))) {
             assertEquals("true", group.client(Identities.generate()).execute("").text());
         }
+    }
+
+    @Test
+    void standardServicesBesideAStateMachineAreRefused() {
+        String message = assertThrows(
+                        UsageException.class,
+                        () -> withOptions(
+                                options -> options.checkedMounts(Map.of(), Optional.empty()),
+                                "--service",
+                                Database.class.getName(),
+                                "--add-standard-services",
+                                "ledger"))
+                .toString();
+
+        assertTrue(message.contains("replaces the standard services"), message);
     }
 
     @Test
