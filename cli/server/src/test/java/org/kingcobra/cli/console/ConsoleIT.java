@@ -256,6 +256,7 @@ class ConsoleIT {
             // The new verdicts push the open one down, and into the fold.
             IntStream.range(0, 6).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
             town.client("alice").execute("question");
+            awaitText("body", "differ from batch"); // The proof explains that split, and so stays the headline.
             awaitText("h1", "Proof: the group has not replaced the corrupt replica 3.");
             awaitText("#proof .total", "8 convicted");
             assertEquals(before, topPixels(verdict), 0.5);
