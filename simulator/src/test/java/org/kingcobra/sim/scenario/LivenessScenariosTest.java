@@ -138,7 +138,7 @@ class LivenessScenariosTest {
     @Tag("scaled")
     void aRestoredReplicaDoesNotWaitForOperationsThatItsStateHolds() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 24));
+            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 48));
             cluster.reach(20_000, 2_000_000, (from, to) -> from >= 4 || to >= 4 || (from != 3 && to != 3));
             cluster.run().settleAt(2_000_000).holds();
             assertTrue(cluster.restored(3) > 0, () -> "it was given no state: " + cluster);
@@ -154,8 +154,9 @@ class LivenessScenariosTest {
             TestCluster idle = new TestCluster(seed, new TestCluster.Size(4, 1, 5)).behaviors(0, Behavior.SLOW_LEADER);
             assertEquals(
                     0, idle.survives().misbehaved(Behavior.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
+            // One batch cannot hold the envelopes of all these clients.
             TestCluster busy =
-                    new TestCluster(seed, new TestCluster.Size(4, 12, 10)).behaviors(0, Behavior.SLOW_LEADER);
+                    new TestCluster(seed, new TestCluster.Size(4, 24, 10)).behaviors(0, Behavior.SLOW_LEADER);
             assertEquals(1, busy.survives().regency(1), () -> "some waited for two of its batches: " + busy);
         }
     }
