@@ -64,7 +64,10 @@ final class MarketJobs {
                 RequestSchema.of(type, "twice" + type, Long.class, Long.class).withDisputeWindow(TIME_FRAME);
         TypedMarket seller = new TypedMarket(member(site));
         seller.define(twice).join().orThrow();
-        site.own(seller.serve(twice, PRICE, TIME_FRAME, order -> order).join().orThrow());
+        site.own(seller.withLossMax(Long.MAX_VALUE)
+                .serve(twice, PRICE, TIME_FRAME, order -> order)
+                .join()
+                .orThrow());
         site.startArbiters();
         TypedMarket buyer = new TypedMarket(site.caller());
         Litigant claimant = new Litigant(site.caller(), site.callerKey());
