@@ -68,7 +68,8 @@ final class PaymentOptions {
                 value);
         checkArgument(
                 decimals >= 3 || table.hasDecimalPoints || !NumberText.mayBeGrouped(value.toString()),
-                "the point in the amount %s may separate thousands: remove such points, or give --decimals 3",
+                "the point in the amount %s may separate thousands: remove such points if it does, or give --decimals 3"
+                        + " to read it as a fraction",
                 value);
         BigDecimal units = value.movePointRight(decimals);
         checkArgument(
