@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: f4ed2ac185b63ee3a84e553252d95e8f46ab68c69de35814f4b873dfda9759d0
+group: 1a62aa59d0ad60d506ba6f177229f582fc78218ce52d9f5b2ad0e21a1a98cb01
 replicas:
-  0: localhost:27001
+  0: localhost:11501
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: cc1c3d3ff134dd7cc313b8d872aeade07a43aae3ce2306d36880d104de203e9d
-  authority: 1ad9fe8f2e2424041ae62369a362b92c9976f3c801275293fe6e39b4ca615c6d
+  nonce: f75fe039b57958aa03e94d09faf42d4f7a43aae3ce2306d36880d104de203e9d
+  authority: 5b2dc89bcf7bf3c47dcf9d65e647687520c199e71b72608550185d3cdb394721
   keys:
-    0: e7fb0a86ddfae0cecc75e905ce3ba1ac49402887bf3987a729867b5102f75f41
+    0: ea9b2d3c8d41ba6dd0aa5ab1a9b191287cf91428d392caa7bf6d5ac5fbeb8f14
   parties: acme
   operators: acme
 rules:
