@@ -92,7 +92,7 @@ class CustomerAccessTest {
         assertTrue(refusal.is(CoreStatus.NOT_A_READER)
                 && String.valueOf(refusal.getMessage()).contains("service.publicly().query"));
         assertEquals(List.of(8L, 7L), List.of(ada.call(new OpeningHours()), ada.call(new Summary())));
-        assertEquals(1, countOf(Opened.class, ada));
+        assertEquals(List.of(0, 1), List.of(countOf(Booked.class, ada), countOf(Opened.class, ada)));
         assertFalse(group.unwrap(BatchExecutor.class).mayRead(ada.id(), NamedRequest.topic(Booked.class, "")));
         try (var follower = EventFollower.of(ada, "clinic", "", Booked.class)) {
             follower.seek(EventPosition.START);
@@ -100,14 +100,6 @@ class CustomerAccessTest {
                     assertThrows(RefusedException.class, follower::next).getMessage());
             assertTrue(message.contains("service.publicly().event"), message);
         }
-    }
-
-    @Test
-    void aFollowerOfAllSubjectsIsRefusedATypeOfWhichItsKeyCanReadNothing() {
-        Client ada = customer("ada");
-        RefusedException refusal = assertThrows(RefusedException.class, () -> countOf(Booked.class, ada));
-        assertTrue(refusal.is(CoreStatus.NOT_A_READER)
-                && String.valueOf(refusal.getMessage()).contains("service.publicly().event"));
     }
 
     @Test
