@@ -21,7 +21,7 @@ import org.kingcobra.bench.measure.WarmUp;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bench.measure.WindowPlan;
 
-/** Measures each selected job at its usual size and at ten times that, in turns with plain payments. */
+/** Measures each selected job at its base size and at ten times that, in turns with plain payments. */
 final class FeatureSection {
     private static final String PLAIN = "plain-payment";
     private static final String OTHER = "other-";
@@ -143,7 +143,7 @@ final class FeatureSection {
                 times.max());
     }
 
-    /** The job at its usual size, and at the large one. */
+    /** The job at its base size, and at the large one. */
     private List<MeasuredSystem> warmed(FeatureRow row, String name, BenchJvm jvm) {
         MeasuredSystem usual = job(row, name, row.size(), jvm);
         MeasuredSystem large = job(row, name + "-x" + LARGE, LARGE * row.size(), jvm);

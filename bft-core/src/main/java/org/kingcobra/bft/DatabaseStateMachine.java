@@ -95,14 +95,14 @@ public interface DatabaseStateMachine {
         /**
          * Creates a state machine in its initial state.
          *
-         * @param context the surroundings of this one instance
+         * @param context the folder and the replica of this instance
          * @return the new instance
          * @throws Exception if the database cannot be opened. The replica then does not start
          */
         M open(Context context) throws Exception;
     }
 
-    /** The surroundings of one instance. Only the library implements this interface. */
+    /** The context of one instance. Only the library implements this interface. */
     @API(status = API.Status.STABLE)
     interface Context {
         /**

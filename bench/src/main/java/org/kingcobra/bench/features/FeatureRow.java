@@ -3,7 +3,7 @@ package org.kingcobra.bench.features;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** One job through one door, at its usual size. */
+/** One job through one door, at its base size. */
 public record FeatureRow(DoorKind door, Job job, int size) {
     /** The name of the whole table. */
     public static final String TABLE = "features";

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The table of loads. Each job has its usual size in each of its doors. */
+/** The table of loads. Each job has its base size in each of its doors. */
 @SuppressWarnings("ImmutableEnumChecker") // A preparation is a method reference.
 public enum Job {
     PAY("payments", LedgerJobs::pay, Map.of(JAVA, 300, HTTP, 200, SPRING, 200, TYPESCRIPT, 20, AMQP, 100, SHELL, 1)),
@@ -61,7 +61,7 @@ public enum Job {
         this.sizes = ImmutableMap.copyOf(sizes);
     }
 
-    /** What the size counts, in the plural. */
+    /** The unit of the size, in the plural. */
     public String unit() {
         return unit;
     }

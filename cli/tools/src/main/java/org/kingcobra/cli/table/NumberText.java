@@ -14,7 +14,7 @@ public final class NumberText {
 
     private static final Pattern GROUPED = Pattern.compile("[+-]?[1-9]\\d{0,2}\\.\\d{3}");
 
-    /** What a cell with digits shows about the meaning of a point in its table. */
+    /** The evidence of a cell with digits about the meaning of a point in its table. */
     enum Form {
         DOUBTFUL,
         DECIMAL,

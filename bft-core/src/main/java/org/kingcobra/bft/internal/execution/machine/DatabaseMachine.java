@@ -17,8 +17,7 @@ public final class DatabaseMachine extends HostedMachine<DatabaseStateMachine> {
     private final DatabaseState state;
     private Optional<Path> folder = Optional.empty();
 
-    private record Surroundings(int replicaId, Path folder, DatabaseState state)
-            implements DatabaseStateMachine.Context {
+    private record OwnContext(int replicaId, Path folder, DatabaseState state) implements DatabaseStateMachine.Context {
         @Override
         public void changed(int part) {
             state.changed(part);
@@ -43,7 +42,7 @@ public final class DatabaseMachine extends HostedMachine<DatabaseStateMachine> {
         try {
             Path own = host().newFolder();
             folder = Optional.of(own);
-            opened = factory.machines().open(new Surroundings(host().replicaId(), own, state));
+            opened = factory.machines().open(new OwnContext(host().replicaId(), own, state));
         } catch (Exception | IOError e) {
             deleteFolder();
             throw new MachineFailure("the state machine cannot be opened", e);

@@ -144,7 +144,7 @@ final class PartWriter {
         }
     }
 
-    /** What the snapshot has thrown. */
+    /** The exception that the snapshot has thrown. */
     Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }

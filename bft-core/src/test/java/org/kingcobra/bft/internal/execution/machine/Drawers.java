@@ -25,7 +25,7 @@ import org.kingcobra.bft.Reply;
 
 /** A database machine with one text for each part. The command {@code PART=TEXT} sets it, and the query {@code PART} reads it. */
 public final class Drawers implements DatabaseStateMachine {
-    /** What all instances have done, and the faults that they have. */
+    /** The actions of all instances, and the faults that they have. */
     public static final class Probe {
         public final Map<Integer, Path> openFolders = new ConcurrentHashMap<>();
         public final List<Integer> starts = new CopyOnWriteArrayList<>();
