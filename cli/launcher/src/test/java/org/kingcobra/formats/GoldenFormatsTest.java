@@ -88,13 +88,13 @@ class GoldenFormatsTest {
         samples.forEach(sample -> add(name + " " + sample.getClass().getSimpleName(), encoder.apply(sample)));
     }
 
-    /** Every module's protocol buffers, without comments and layout. */
+    /** Every module's protocol buffers, without comments, layout and Java packages. */
     private void addSchemas() throws IOException {
         for (Path module : Iterables.concat(list(Path.of("../..")), list(Path.of("../../bft-core")))) {
             for (Path file : list(module.resolve("src/main/protobuf"))) {
                 add(
                         "schema " + file.getFileName(),
-                        ByteString.copyFromUtf8(Files.readString(file).replaceAll("//.*|\\s", "")));
+                        ByteString.copyFromUtf8(Files.readString(file).replaceAll("//.*|option java_package.*|\\s", "")));
             }
         }
     }
