@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.request.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** A client without a group. A function of the service's tag and the payload answers its commands and queries. */
 public record StubClient(ClientId id, Digest groupId, BiFunction<Integer, ByteString, CompletableFuture<Reply>> answers)

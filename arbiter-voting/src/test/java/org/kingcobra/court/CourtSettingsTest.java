@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Join;
@@ -30,7 +31,7 @@ class CourtSettingsTest {
 
     private Reply set(String name, String value) {
         return court.harness.execute(
-                ServiceHarness.identity("replica 0"), CoreCommands.TAG, CoreCommands.changeSetting(name, value));
+                ServiceHarness.identity("replica 0"), CoreRequests.TAG, CoreCommands.changeSetting(name, value));
     }
 
     @Test

@@ -25,7 +25,7 @@ import net.jqwik.api.Tag;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.events.PositionLostException;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.court.CourtCommands.AcceptGoods;

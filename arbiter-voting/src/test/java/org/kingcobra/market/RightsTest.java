@@ -26,7 +26,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;

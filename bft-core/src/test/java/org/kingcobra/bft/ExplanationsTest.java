@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.service.Definition;

@@ -24,7 +24,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;

@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -96,7 +97,7 @@ class MintTest {
         cast.harness
                 .execute(
                         ServiceHarness.identity("replica 0"),
-                        CoreCommands.TAG,
+                        CoreRequests.TAG,
                         CoreCommands.changeSetting("supplyCap", "50"))
                 .orThrow();
         cast.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new MintAmount(1, BOB.id()));

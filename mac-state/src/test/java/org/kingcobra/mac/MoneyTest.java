@@ -28,7 +28,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.untyped.Context;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Services;

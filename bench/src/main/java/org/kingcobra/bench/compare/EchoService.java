@@ -1,6 +1,6 @@
 package org.kingcobra.bench.compare;
 
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.util.List;

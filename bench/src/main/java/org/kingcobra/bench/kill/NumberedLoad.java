@@ -1,6 +1,6 @@
 package org.kingcobra.bench.kill;
 
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;

@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.idempotency;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
@@ -18,7 +18,7 @@ import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.util.CallScope;
 
 /**

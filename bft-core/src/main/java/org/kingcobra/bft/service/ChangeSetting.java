@@ -1,6 +1,6 @@
 package org.kingcobra.bft.service;
 
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
@@ -12,7 +12,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.util.text.DurationText;
 import org.kingcobra.bft.schema.Namespace;

@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.internal.execution.typed.ReadEvents;
+import org.kingcobra.bft.internal.request.ReadEvents;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;

@@ -2,7 +2,7 @@ package org.kingcobra.bft.testing;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
@@ -26,11 +26,11 @@ import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.EventFeed;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.UntypedClient;
+import org.kingcobra.bft.internal.request.UserRequest;
 import org.kingcobra.bft.internal.runtime.UserClient;
 import org.kingcobra.bft.internal.util.CallFuture;
 import org.kingcobra.bft.internal.util.VirtualTime;

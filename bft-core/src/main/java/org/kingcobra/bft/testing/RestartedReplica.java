@@ -3,7 +3,7 @@ package org.kingcobra.bft.testing;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 
 /** An executor that was restored from a snapshot of a harness. It repeats each later batch and read, and must get the same results. */

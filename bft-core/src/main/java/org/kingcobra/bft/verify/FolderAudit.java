@@ -18,12 +18,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.archive.backup.LogOwner;
-import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
 import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
 import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.storage.log.VoteReader;
@@ -284,7 +284,7 @@ final class FolderAudit {
     }
 
     private static FaultyVoter faulty(ClientId key, Evidence evidence, Membership keys) {
-        ReplicaFault fault = BatchValidation.faultOf(evidence, MessageCodec.encode(evidence, keys), keys.chain());
+        ReplicaFault fault = EvidenceCheck.faultOf(evidence, MessageCodec.encode(evidence, keys), keys.chain());
         return new FaultyVoter(key, evidence.slot().sequence(), evidence.slot().regency(), fault);
     }
 }

@@ -11,18 +11,18 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.BatchValidation;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.receipt.BatchEntry;
-import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
-import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.request.BatchEntry;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.CoseReceipt;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
+import org.kingcobra.bft.internal.request.MerkleTree;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
+import org.kingcobra.bft.internal.request.UserRequest;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
@@ -198,7 +198,7 @@ final class ProofCheck {
     private static Optional<RequestedOperation> query(RequestedOperation asked) {
         // The group has answered these bytes, so malformed ones are shown as they are.
         return Optional.of(asked)
-                .filter(sent -> sent.service() == CoreCommands.TAG)
+                .filter(sent -> sent.service() == CoreRequests.TAG)
                 .flatMap(core -> BoundedProtoParser.tryParse(CoreCommandProto.getDefaultInstance(), core.payload()))
                 .filter(CoreCommandProto::hasRead)
                 .map(CoreCommandProto::getRead)
@@ -231,7 +231,7 @@ final class ProofCheck {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "its votes are damaged, are not signed by a replica of the group, or break no rule"));
         Evidence evidence = MessageCodec.decodeEvidence(part).orElseThrow();
-        ReplicaFault.Kind kind = BatchValidation.kindOf(evidence);
+        ReplicaFault.Kind kind = EvidenceCheck.kindOf(evidence);
         return new Culprit(
                 chain.replicaKey(key).orElseThrow(), kind, evidence.slot().sequence());
     }

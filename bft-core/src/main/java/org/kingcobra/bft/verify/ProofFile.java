@@ -1,7 +1,7 @@
 package org.kingcobra.bft.verify;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
@@ -9,7 +9,7 @@ import java.util.List;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.receipt.Cbor;
+import org.kingcobra.bft.internal.request.Cbor;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.collect.Lists;
 import com.google.common.io.Closer;
@@ -50,6 +50,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.runtime.net.TlsCredential;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
@@ -342,7 +343,7 @@ class SocketAttacksIT {
                 AuthorityCommands.resume().in(0),
                 CoreCommands.endorse(Digest.ZERO.bytes()),
                 CoreCommands.clockReading(Long.MAX_VALUE))) {
-            assertFalse(untyped(group.client).execute(CoreCommands.TAG, junk).effective());
+            assertFalse(untyped(group.client).execute(CoreRequests.TAG, junk).effective());
         }
     }
 

@@ -13,7 +13,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.contract.Counter;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;

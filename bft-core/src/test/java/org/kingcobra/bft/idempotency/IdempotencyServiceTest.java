@@ -30,8 +30,9 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Withdraw;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -282,7 +283,7 @@ class IdempotencyServiceTest {
     private Reply set(String name, long value) {
         return group.execute(
                 ServiceHarness.identity("replica 0"),
-                CoreCommands.TAG,
+                CoreRequests.TAG,
                 CoreCommands.changeSetting(name, Long.toString(value)));
     }
 

@@ -22,7 +22,7 @@ import org.kingcobra.bft.admin.Permit.Role;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPosition;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.testing.ServiceHarness;

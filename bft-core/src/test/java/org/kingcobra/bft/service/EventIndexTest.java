@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.internal.execution.typed.ReadEvents;
+import org.kingcobra.bft.internal.request.ReadEvents;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.store.RunMap;

@@ -27,7 +27,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.internal.util.text.Currencies;
 import org.kingcobra.bft.model.MalformedStateException;

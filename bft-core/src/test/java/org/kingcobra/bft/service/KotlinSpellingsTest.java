@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Types as the Kotlin compiler writes them: wildcards for covariant arguments, and primitive classes. */

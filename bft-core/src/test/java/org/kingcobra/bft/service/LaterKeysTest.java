@@ -26,7 +26,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.testing.ServiceHarness;

@@ -26,7 +26,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.store.RunMap;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.testing.ShareOfTries;

@@ -25,6 +25,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.util.EpochMicros;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -105,7 +106,7 @@ class TimersTest {
     private int runsAt(long millis) {
         group.execute(
                         ServiceHarness.identity("replica 0"),
-                        CoreCommands.TAG,
+                        CoreRequests.TAG,
                         CoreCommands.clockReading(
                                 EpochMicros.of(START.plusMillis(millis)), /* periodMicros= */ 200_000))
                 .orThrow();

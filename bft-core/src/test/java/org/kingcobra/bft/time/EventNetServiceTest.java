@@ -18,8 +18,8 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -185,9 +185,9 @@ class EventNetServiceTest {
             replica.executeTogether(ALICE, NamedRequest.TAG, damaged);
             replica.executeTogether(
                     ALICE,
-                    CoreCommands.TAG,
+                    CoreRequests.TAG,
                     damaged.stream()
-                            .map(query -> CoreCommands.read(NamedRequest.TAG, query))
+                            .map(query -> CoreRequests.read(NamedRequest.TAG, query))
                             .toList());
         }
         assertEquals(List.of(), replica.failures());

@@ -18,10 +18,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.bft.internal.execution.receipt.BatchEntry;
-import org.kingcobra.bft.internal.execution.receipt.Cbor;
-import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.node.client.Replies;
+import org.kingcobra.bft.internal.request.BatchEntry;
+import org.kingcobra.bft.internal.request.Cbor;
+import org.kingcobra.bft.internal.request.CoseReceipt;
 import org.kingcobra.bft.model.Identity;
 
 /** An independent COSE library builds the layout of docs/internals/formats.md, and gets our bytes. */

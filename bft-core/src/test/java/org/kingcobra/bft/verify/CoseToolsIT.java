@@ -3,7 +3,7 @@ package org.kingcobra.bft.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 import static org.kingcobra.bft.verify.SampleReceipts.QUORUM;
 
 import com.google.protobuf.ByteString;

@@ -19,7 +19,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.admin.Permit.Role;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;

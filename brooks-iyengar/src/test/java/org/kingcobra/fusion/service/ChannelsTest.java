@@ -25,7 +25,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;

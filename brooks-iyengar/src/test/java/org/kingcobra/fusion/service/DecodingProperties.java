@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.governance.ReleaseState;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.Release;

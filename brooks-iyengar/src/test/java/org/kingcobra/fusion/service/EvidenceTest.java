@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;

@@ -28,7 +28,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness.TopicEvent;
 import org.kingcobra.fusion.Estimator;

@@ -18,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;

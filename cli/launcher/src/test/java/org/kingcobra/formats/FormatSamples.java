@@ -11,13 +11,9 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.BatchReplies;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.breaker.Ruling;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -30,6 +26,11 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
@@ -214,7 +215,7 @@ final class FormatSamples {
 
     static SignedReply reply() {
         BatchOutcome execution = execute(executor(), ENVELOPE);
-        ByteString attestation = SignedReplies.attestation(GENESIS, 1, execution);
-        return SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICAS.get(1), attestation));
+        ByteString attestation = BatchReplies.attestation(GENESIS, 1, execution);
+        return BatchReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICAS.get(1), attestation));
     }
 }

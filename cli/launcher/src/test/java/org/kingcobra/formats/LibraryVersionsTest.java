@@ -35,7 +35,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.ClientSessionState;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
@@ -177,7 +177,7 @@ class LibraryVersionsTest {
         for (int operation = 1; operation <= 500; operation++) {
             ByteString command = ByteString.copyFrom(drawer.draw(CoreCommandProto.getDescriptor()));
             BatchOutcome batch =
-                    FormatSamples.execute(executor, FormatSamples.envelope(CoreCommands.TAG, command, operation));
+                    FormatSamples.execute(executor, FormatSamples.envelope(CoreRequests.TAG, command, operation));
             assertFalse(batch.leaves().isEmpty(), "expected an answer");
             lines.add(batch.chainHead() + " " + batch.steps() + " " + batch.checksums());
         }

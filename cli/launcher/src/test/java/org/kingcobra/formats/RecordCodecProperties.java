@@ -45,7 +45,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.internal.execution.typed.KeyCodec;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.internal.util.text.TextType;
 import org.kingcobra.bft.model.ClientId;

@@ -43,7 +43,7 @@ import org.kingcobra.bft.admin.ClientRequests.AssignRole;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Permit;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.request.UntypedClient;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.model.ClientId;

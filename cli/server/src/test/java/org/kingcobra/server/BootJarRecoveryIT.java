@@ -26,7 +26,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.cli.CommandRun;

@@ -34,7 +34,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.math.Rational;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -165,7 +166,7 @@ class StockExchangeTest {
     void theLargestOrderFollowsAChangedSupplyCap(int priceMax) {
         open(9, 9);
         ByteString change = CoreCommands.changeSetting("supplyCap", Long.toString(priceMax * STOCK.tick() * 1_000));
-        replica.execute(ServiceHarness.identity("replica 0"), CoreCommands.TAG, change)
+        replica.execute(ServiceHarness.identity("replica 0"), CoreRequests.TAG, change)
                 .orThrow();
 
         refused(ExchangeStatus.ORDER_EXCEEDS_SUPPLY, sell(ISSUER, priceMax + 1, 1_000));

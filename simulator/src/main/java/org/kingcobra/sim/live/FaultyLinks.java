@@ -21,16 +21,16 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
@@ -344,7 +344,7 @@ final class FaultyLinks implements AutoCloseable {
                     this::membership,
                     () -> Identities.generate().id());
             RequestedOperation command = new RequestedOperation(
-                    CoreCommands.TAG, generator.any(identity(), core).toByteString());
+                    CoreRequests.TAG, generator.any(identity(), core).toByteString());
             long number = core.firstFreeOperation(identity().id());
             return Optional.of(new EnvelopeSigner(group(), identity()).sign(number, number, List.of(command)));
         }

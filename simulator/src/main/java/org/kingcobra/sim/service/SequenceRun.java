@@ -26,11 +26,12 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
@@ -300,7 +301,7 @@ final class SequenceRun {
     }
 
     private void orderAsReplica(ByteString command) {
-        ordering.accept(REPLICA, new RequestedOperation(CoreCommands.TAG, command));
+        ordering.accept(REPLICA, new RequestedOperation(CoreRequests.TAG, command));
     }
 
     private Reply order(Identity key, RequestedOperation operation) {

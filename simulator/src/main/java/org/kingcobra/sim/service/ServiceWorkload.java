@@ -23,7 +23,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;

@@ -16,7 +16,7 @@ import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.OperationResult;

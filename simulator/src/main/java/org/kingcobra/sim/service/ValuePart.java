@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.schema.Shape.ListOf;

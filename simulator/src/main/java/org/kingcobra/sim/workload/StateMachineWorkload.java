@@ -15,7 +15,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.execution.machine.HostedMachine;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCollection;

@@ -18,7 +18,7 @@ final class ServiceBugs {
                         "forged-command-executed",
                         "an envelope's signature is required, but not verified",
                         in(
-                                "execution.envelope.EnvelopeCheck",
+                                "request.EnvelopeCheck",
                                 "return signatures.verify(form.envelope().client(), signed, form.signed().getSignature());",
                                 "return !form.signed().getSignature().isEmpty();")),
                 bug(
@@ -76,7 +76,7 @@ final class ServiceBugs {
                 bug(
                         "portal-repeats-a-command",
                         "a command that a user has signed for a portal does not spend its id",
-                        in("execution.BatchExecution", "user.spendId(env.state());", "")),
+                        in("execution.BatchExecution", "UserAdmission.spendId(user, env.state());", "")),
                 bug(
                         "displaced-id-is-forgotten",
                         "a portal can repeat a command whose id later commands of its user have displaced",

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.FusionConfig;

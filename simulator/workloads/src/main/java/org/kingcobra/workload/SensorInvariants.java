@@ -6,7 +6,7 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;

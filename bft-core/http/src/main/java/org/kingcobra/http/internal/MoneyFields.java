@@ -1,7 +1,7 @@
 package org.kingcobra.http.internal;
 
 import static java.util.Objects.requireNonNull;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.google.common.cache.Cache;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;

@@ -9,8 +9,8 @@ import org.kingcobra.bft.NoReceiptException;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.internal.execution.typed.Explain;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.Explain;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.runtime.ForwardingClient;
 
 /** A client for one verb of the command line. It gathers a receipt for each call, and keeps that of the last one. */

@@ -26,11 +26,11 @@ import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.typed.ReadEvents;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.ReadEvents;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.internal.runtime.observe.RequestLabels;
 import org.kingcobra.bft.internal.runtime.observe.RequestLabels.ClaimedName;
@@ -138,7 +138,7 @@ public final class RelayApi extends GatewayApi {
     }
 
     private static String nameOf(RequestedOperation operation) {
-        if (operation.service() != CoreCommands.TAG) {
+        if (operation.service() != CoreRequests.TAG) {
             return ClaimedName.of(operation.service(), operation.payload()).name();
         }
         return BoundedProtoParser.tryParse(CoreCommandProto.getDefaultInstance(), operation.payload())
@@ -165,7 +165,7 @@ public final class RelayApi extends GatewayApi {
 
     /** Of the group's own commands it passes an ordered read, and the one whose receipt tells a caller the agreed time. */
     private boolean isServed(RequestedOperation operation) {
-        if (operation.service() != CoreCommands.TAG) {
+        if (operation.service() != CoreRequests.TAG) {
             return NamedRequest.decode(operation.payload(), ExecuteOnce.class)
                     .filter(_ -> operation.service() == NamedRequest.TAG)
                     .map(once -> isServed(once.service(), once.payload()))

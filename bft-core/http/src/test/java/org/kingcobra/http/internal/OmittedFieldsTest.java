@@ -2,7 +2,7 @@ package org.kingcobra.http.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.collect.MoreCollectors;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.service.ServiceCell;

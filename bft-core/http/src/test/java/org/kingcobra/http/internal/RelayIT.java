@@ -49,12 +49,12 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.typed.ReadEvents;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.ReadEvents;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.membership.Authority;
@@ -107,7 +107,7 @@ class RelayIT {
     }
 
     private static RequestedOperation read(ByteString query) {
-        return new RequestedOperation(CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, query));
+        return new RequestedOperation(CoreRequests.TAG, CoreRequests.read(NamedRequest.TAG, query));
     }
 
     private static RequestedOperation events(String party) {
@@ -431,7 +431,7 @@ class RelayIT {
         RequestedOperation once = command(new ExecuteOnce("id", put.service(), put.payload()));
         RequestedOperation twice = command(new ExecuteOnce("id", once.service(), once.payload()));
         RequestedOperation byTag = new RequestedOperation(Notes.mounts()[1].tag(), put.payload());
-        RequestedOperation ofCore = new RequestedOperation(CoreCommands.TAG, AuthorityCommands.faultRecord());
+        RequestedOperation ofCore = new RequestedOperation(CoreRequests.TAG, AuthorityCommands.faultRecord());
 
         for (RequestedOperation operation :
                 List.of(put, once, twice, byTag, ofCore, events("acme"), read(NamedRequest.payloadOf(SECRET)))) {

@@ -48,13 +48,13 @@ import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.receipt.BatchEntry;
-import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
-import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.BatchEntry;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.CoseReceipt;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.MerkleTree;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
@@ -327,11 +327,11 @@ class RelayVectorsTest {
         RecordCodec<ExecuteOnce> codec = RecordCodec.of(ExecuteOnce.class);
         ExecuteOnce once = new ExecuteOnce("order-17", NamedRequest.TAG, NamedRequest.payloadOf(full()), "", MICROS);
         ByteString first =
-                addEnvelope(query, CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, NamedRequest.payloadOf(find)));
+                addEnvelope(query, CoreRequests.TAG, CoreRequests.read(NamedRequest.TAG, NamedRequest.payloadOf(find)));
         addEnvelope(command, NamedRequest.TAG, new NamedRequest(codec.name(), codec.encode(once)).encode());
         addEnvelope(
                 json.createObjectNode(),
-                CoreCommands.TAG,
+                CoreRequests.TAG,
                 CoreCommandProto.newBuilder().setMembershipStatus(true).build().toByteString());
         return first;
     }

@@ -15,6 +15,8 @@ import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.governance.Configurations;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
@@ -111,7 +113,7 @@ final class Convictions {
         if (!MessageCodec.historyIdOf(bytes, chain.groupId()).equals(Optional.of(historyId))) {
             return Decoded.invalid(CoreReason.VOTES_OF_OTHER_HISTORY.with());
         }
-        Optional<ClientId> key = BatchValidation.convicted(bytes, chain, signatures);
+        Optional<ClientId> key = EvidenceCheck.convicted(bytes, chain, signatures);
         if (key.isEmpty()) {
             return Decoded.invalid(CoreReason.VOTES_PROVE_NOTHING.with());
         }
@@ -119,7 +121,7 @@ final class Convictions {
         return Decoded.valid(new Charge(
                 votes.accused(),
                 key.get(),
-                BatchValidation.kindOf(votes),
+                EvidenceCheck.kindOf(votes),
                 votes.slot().sequence(),
                 bytes));
     }

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.execution.governance.StorageLimit;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork;
 import org.kingcobra.bft.internal.execution.typed.RequestTarget;
 import org.kingcobra.bft.internal.execution.untyped.Context;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;

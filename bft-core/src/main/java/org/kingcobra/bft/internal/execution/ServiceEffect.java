@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.DueWork;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 
 /**

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.request.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.OperationId;

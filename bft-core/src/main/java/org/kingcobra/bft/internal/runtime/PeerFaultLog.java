@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
@@ -99,7 +99,7 @@ public final class PeerFaultLog {
     /** Keeps the first proof against each key. That against a retired key does not count against the next holder of its id. */
     public void report(Evidence evidence, Membership membership) {
         ReplicaFault fault =
-                BatchValidation.faultOf(evidence, MessageCodec.encode(evidence, membership), membership.chain());
+                EvidenceCheck.faultOf(evidence, MessageCodec.encode(evidence, membership), membership.chain());
         if (!fault.accused().isRetired()) {
             monitor.note(fault.replica(), Conduct.PROOF);
         }

@@ -10,15 +10,15 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
+import org.kingcobra.bft.internal.execution.BatchReplies;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.replica.EventFanOut;
 import org.kingcobra.bft.internal.node.replica.RelayOffers;
 import org.kingcobra.bft.internal.node.replica.ReplyRouter;
+import org.kingcobra.bft.internal.request.SpentEnvelope;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
@@ -99,7 +99,7 @@ public final class ReplySender implements ReplyRouter.Out {
     public void send(DecidedBatch batch, BatchOutcome execution, BatchExecutor state) {
         after = Optional.of(state);
         putOff = Optional.of(execution.waitingOn());
-        router.onExecuted(batch, execution, SignedReplies.attestation(genesis, historyId, replica, execution));
+        router.onExecuted(batch, execution, BatchReplies.attestation(genesis, historyId, replica, execution));
         putOff = Optional.empty();
         after = Optional.empty();
     }

@@ -15,10 +15,10 @@ import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.ClientRequests;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ClientCore;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.UserRequest;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
@@ -130,7 +130,7 @@ public class UserClient extends ForwardingClient implements Relay.Source {
         private int signatures;
 
         Call(int service, ByteString payload, boolean isQuery) {
-            if (service == CoreCommands.TAG) {
+            if (service == CoreRequests.TAG) {
                 throw new UnsupportedOperationException(
                         "a portal carries only requests to services: connect with this key to administer the group");
             }

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.contract;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -22,8 +22,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -60,7 +60,7 @@ public abstract class ContractSupport {
 
     public static List<ByteString> forgeries(ContractGroup contract, Identity alice) {
         ByteString genuine = contract.envelope(alice, 1, Chronicle.line("forged"));
-        ByteString foreign = new org.kingcobra.bft.internal.execution.EnvelopeSigner(Digest.ZERO, alice)
+        ByteString foreign = new org.kingcobra.bft.internal.request.EnvelopeSigner(Digest.ZERO, alice)
                 .sign(1, 1, List.of(new RequestedOperation(Chronicle.TAG, Chronicle.line("foreign"))));
         byte[] badSignature = genuine.toByteArray();
         badSignature[badSignature.length - 1] ^= 0x10;

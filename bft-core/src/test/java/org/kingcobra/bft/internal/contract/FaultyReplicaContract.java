@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.OperationResult;
 import org.kingcobra.bft.internal.util.wire.SignedReply;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -36,10 +36,11 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
@@ -94,7 +95,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             ByteString leaf = heard.get(0).reply().getLeaf();
             contract.submitToAll(envelope);
             ByteString recall = new EnvelopeSigner(contract.group.genesis().groupId(), attacker)
-                    .sign(2, 1, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.recall(1, 1))));
+                    .sign(2, 1, List.of(new RequestedOperation(CoreRequests.TAG, CoreRequests.recall(1, 1))));
             List<Heard> again = contract.listen(attacker);
             retryUntilHeard(contract, recall, again, 0);
             contract.settled();

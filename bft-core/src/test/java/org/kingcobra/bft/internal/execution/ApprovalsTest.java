@@ -27,6 +27,7 @@ import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.authority.AuthorityCommands.Command;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.governance.Approvals;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
@@ -82,7 +83,7 @@ class ApprovalsTest {
         Command move = AuthorityCommands.move(0, "a:1");
         expect(APPROVAL_RECORDED, group.order(ANN, move));
         ByteString withheld =
-                group.envelope(BEN, CoreCommands.TAG, move.approving(1).in(1));
+                group.envelope(BEN, CoreRequests.TAG, move.approving(1).in(1));
         Reply first = group.order(CAT, move);
         group.endorseAll();
         assertEquals(new Reply(/* effective= */ false, DONE.code(), first.result()), group.order(withheld));
@@ -123,7 +124,7 @@ class ApprovalsTest {
     @Test
     void aCommandAndItsApprovalsEndWithTheConfigurationThatTheyName() {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
-        ByteString withheld = group.envelope(BEN, CoreCommands.TAG, CLOSE.in(1));
+        ByteString withheld = group.envelope(BEN, CoreRequests.TAG, CLOSE.in(1));
         expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.move(0, "a:1")));
         assertEquals(Optional.empty(), group.executor.toEndorse(KEYS.get(0).id()));
         expect(DONE, group.order(CAT, AuthorityCommands.move(0, "a:1")));

@@ -12,8 +12,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -41,7 +43,7 @@ class BatchExecutorProperties {
             ByteString payload = kind < 3
                     ? CoreCommands.clockReading(value * 1_000L)
                     : ByteString.copyFromUtf8("abrx".charAt(value % 4) + " " + value);
-            RequestedOperation operation = new RequestedOperation(kind < 3 ? CoreCommands.TAG : Register.TAG, payload);
+            RequestedOperation operation = new RequestedOperation(kind < 3 ? CoreRequests.TAG : Register.TAG, payload);
             return new EnvelopeSigner(GENESIS.groupId(), signer)
                     .sign(number, Math.min(floor, number), List.of(operation, operation))
                     .toByteArray();

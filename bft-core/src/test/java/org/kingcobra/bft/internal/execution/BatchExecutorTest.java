@@ -20,8 +20,10 @@ import org.kingcobra.bft.Status;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
@@ -163,7 +165,7 @@ class BatchExecutorTest {
 
     @Test
     void onlyReplicasReportClocksAndTimeNeverGoesBack() {
-        assertTrue(harness.execute(ALICE, CoreCommands.TAG, CoreCommands.clockReading(5))
+        assertTrue(harness.execute(ALICE, CoreRequests.TAG, CoreCommands.clockReading(5))
                 .is(CoreStatus.NOT_A_REPLICA));
         harness.advanceTo(1_000);
         assertEquals(1_000, harness.agreedTimeMicros());
@@ -184,7 +186,7 @@ class BatchExecutorTest {
     }
 
     private static RequestedOperation reading(long micros) {
-        return new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros));
+        return new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(micros));
     }
 
     @Test

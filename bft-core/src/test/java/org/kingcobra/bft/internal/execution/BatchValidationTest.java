@@ -17,9 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -33,6 +31,11 @@ import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
@@ -70,7 +73,7 @@ class BatchValidationTest {
     }
 
     private static RequestedOperation clock(long micros) {
-        return new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros));
+        return new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(micros));
     }
 
     private static ByteString forged() {
@@ -127,7 +130,7 @@ class BatchValidationTest {
         EnvelopeSigner signer = new EnvelopeSigner(GENESIS.groupId(), ALICE);
         RequestedOperation command = new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("a"));
         RequestedOperation read =
-                new RequestedOperation(CoreCommands.TAG, CoreCommands.read(Register.TAG, ByteString.EMPTY));
+                new RequestedOperation(CoreRequests.TAG, CoreRequests.read(Register.TAG, ByteString.EMPTY));
         ByteString withdrawal = signer.signWithdrawal(1, 1, List.of(command)).orElseThrow();
         ByteString disguised = signer.at(-1 - Limits.ENVELOPE_LIFETIME_MICROS).sign(1, 1, List.of(command, read));
 
@@ -239,13 +242,13 @@ class BatchValidationTest {
     @Test
     void aThirdPartyIsConvincedByAForgedEnvelopeAndNotByAnHonestOne() {
         Membership membership = new Membership(GENESIS.groupId(), 0, GENESIS.replicas(), Ed25519.fastest());
-        assertTrue(BatchValidation.proves(evidence(membership, forged()), membership, CHECK));
-        assertFalse(BatchValidation.proves(evidence(membership, envelope(ALICE, 1, 1)), membership, CHECK));
-        assertFalse(BatchValidation.proves(evidence(membership, ByteString.EMPTY), membership, CHECK));
+        assertTrue(EvidenceCheck.proves(evidence(membership, forged()), membership, CHECK));
+        assertFalse(EvidenceCheck.proves(evidence(membership, envelope(ALICE, 1, 1)), membership, CHECK));
+        assertFalse(EvidenceCheck.proves(evidence(membership, ByteString.EMPTY), membership, CHECK));
         Evidence.ForgedEnvelope good = evidence(membership, forged());
         Evidence.ForgedEnvelope framed = new Evidence.ForgedEnvelope(
                 evidence(membership, envelope(ALICE, 1, 1)).proposal(), good.batch(), 0);
-        assertFalse(BatchValidation.proves(framed, membership, CHECK));
+        assertFalse(EvidenceCheck.proves(framed, membership, CHECK));
     }
 
     private static Evidence.ForgedEnvelope evidence(Membership membership, ByteString envelope) {
@@ -305,11 +308,11 @@ class BatchValidationTest {
     void aReplicasKeySignsOnlyAFewOfItsOwnCommands() {
         Identity replica = REPLICAS.get(2);
         RequestedOperation endorsement =
-                new RequestedOperation(CoreCommands.TAG, CoreCommands.endorse(Digest.ZERO.bytes()));
+                new RequestedOperation(CoreRequests.TAG, CoreCommands.endorse(Digest.ZERO.bytes()));
         RequestedOperation read =
-                new RequestedOperation(CoreCommands.TAG, CoreCommands.read(Register.TAG, ByteString.EMPTY));
+                new RequestedOperation(CoreRequests.TAG, CoreRequests.read(Register.TAG, ByteString.EMPTY));
         RequestedOperation padded = new RequestedOperation(
-                CoreCommands.TAG,
+                CoreRequests.TAG,
                 CoreCommands.endorse(ByteString.copyFrom(new byte[Limits.REPLICA_ENVELOPE_BYTES_MAX])));
         RequestedOperation[] many = new RequestedOperation[Limits.REPLICA_ENVELOPE_OPERATIONS_MAX + 1];
         Arrays.fill(many, endorsement);

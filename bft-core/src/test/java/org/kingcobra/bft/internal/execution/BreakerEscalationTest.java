@@ -15,9 +15,11 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -103,7 +105,7 @@ class BreakerEscalationTest {
     }
 
     private void passTimeTo(long seconds) {
-        run(REPLICA, new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(seconds * SECOND)));
+        run(REPLICA, new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(seconds * SECOND)));
     }
 
     private void assertRefused(Identity sender, String mail) {

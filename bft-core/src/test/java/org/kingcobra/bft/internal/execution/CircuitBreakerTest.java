@@ -20,11 +20,14 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.MerkleTree;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -103,12 +106,12 @@ class CircuitBreakerTest {
     }
 
     private void startWithVersion(int version) {
-        assertTrue(run(REPLICA, CoreCommands.TAG, executor.announcementUpTo(tag -> version))
+        assertTrue(run(REPLICA, CoreRequests.TAG, executor.announcementUpTo(tag -> version))
                 .isDone());
     }
 
     private void passTimeTo(long seconds, Breaker... opening) {
-        assertTrue(run(REPLICA, CoreCommands.TAG, CoreCommands.clockReading(seconds * SECOND), opening)
+        assertTrue(run(REPLICA, CoreRequests.TAG, CoreCommands.clockReading(seconds * SECOND), opening)
                 .isDone());
     }
 
@@ -221,8 +224,8 @@ class CircuitBreakerTest {
     private ByteString accusationOfAnotherHead() {
         assertNotEquals(Digest.ZERO, last.chainHead());
         BatchOutcome other = new BatchOutcome(last.sequence(), Digest.ZERO, last.leaves(), last.tree());
-        ByteString attestation = SignedReplies.attestation(GENESIS, 0, other);
-        return CoreCommands.accuseOfReply(
-                SignedReplies.reply(other, 0, attestation, SignedReplies.sign(REPLICA, attestation)), 0);
+        ByteString attestation = BatchReplies.attestation(GENESIS, 0, other);
+        return CoreRequests.accuseOfReply(
+                BatchReplies.reply(other, 0, attestation, SignedReplies.sign(REPLICA, attestation)), 0);
     }
 }

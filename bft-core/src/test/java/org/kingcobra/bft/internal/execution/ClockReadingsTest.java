@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -34,7 +36,7 @@ class ClockReadingsTest {
                 .sign(
                         number,
                         number,
-                        List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros))));
+                        List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(micros))));
         executor.apply(new DecidedBatch(executor.sequence() + 1, List.of(envelope)));
     }
 

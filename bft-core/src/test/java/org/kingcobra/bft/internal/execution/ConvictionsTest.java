@@ -26,6 +26,8 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
@@ -78,8 +80,8 @@ class ConvictionsTest {
         byte[] envelope = group.envelope(ALICE, 1, ALICE.id().key()).toByteArray();
         BatchOutcome batch =
                 group.executor.apply(DecidedBatch.wrapping(group.executor.sequence() + 1, List.of(envelope)));
-        ByteString attestation = SignedReplies.attestation(GENESIS, replica, batch);
-        return SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(KEYS.get(replica), attestation));
+        ByteString attestation = BatchReplies.attestation(GENESIS, replica, batch);
+        return BatchReplies.reply(batch, 0, attestation, SignedReplies.sign(KEYS.get(replica), attestation));
     }
 
     private static ByteString doubleVote(int replica, Digest historyId, Digest second) {
@@ -87,11 +89,11 @@ class ConvictionsTest {
                 .inHistory(historyId);
         Vote first = signers.sign(replica, KEYS.get(replica), SignedKind.WRITE, signers.slot(0, 1), Digest.ZERO);
         Vote other = signers.sign(replica, KEYS.get(replica), SignedKind.WRITE, signers.slot(0, 1), second);
-        return CoreCommands.accuseOfVotes(MessageCodec.encode(new Evidence.Equivocation(first, other), signers));
+        return CoreRequests.accuseOfVotes(MessageCodec.encode(new Evidence.Equivocation(first, other), signers));
     }
 
     private Reply accuse(SignedReply reply) {
-        return group.order(ALICE, CoreCommands.accuseOfReply(reply, Limits.ACCUSATION_BYTES_MAX));
+        return group.order(ALICE, CoreRequests.accuseOfReply(reply, Limits.ACCUSATION_BYTES_MAX));
     }
 
     private void convict(int replica) {
@@ -154,7 +156,7 @@ class ConvictionsTest {
     void onlyAnOperatorLearnsWhoHasReportedAReplica() {
         Identity bob = ServiceHarness.identity("bob");
         for (Identity reporter : List.of(ALICE, bob)) {
-            group.order(reporter, CoreCommands.reportFalseRead(KEYS.get(1).id()))
+            group.order(reporter, CoreRequests.reportFalseRead(KEYS.get(1).id()))
                     .orThrow();
         }
 
@@ -168,13 +170,13 @@ class ConvictionsTest {
     void reportsOfFalseReadsAreCountedByClientForADayAndHaveNoEffect() throws MalformedStateException {
         FaultRecord before = group.executor.faultRecord();
         for (int i = 0; i < 2 * ReportedReplica.CLIENTS_MAX; i++) {
-            group.order(ALICE, CoreCommands.reportFalseRead(KEYS.get(1).id())).orThrow();
+            group.order(ALICE, CoreRequests.reportFalseRead(KEYS.get(1).id())).orThrow();
             group.order(
                             ServiceHarness.identity("reporter " + i),
-                            CoreCommands.reportFalseRead(KEYS.get(2).id()))
+                            CoreRequests.reportFalseRead(KEYS.get(2).id()))
                     .orThrow();
         }
-        assertRefused("has left", group.order(ALICE, CoreCommands.reportFalseRead(ALICE.id())));
+        assertRefused("has left", group.order(ALICE, CoreRequests.reportFalseRead(ALICE.id())));
         group.idle(WINDOW + 1);
         group.transferState();
 
@@ -214,7 +216,7 @@ class ConvictionsTest {
     @Test
     void theSignedRootAloneConvicts() {
         group.idle(1);
-        group.order(ALICE, CoreCommands.accuseOfReply(falseReply(2, 1), 0)).orThrow();
+        group.order(ALICE, CoreRequests.accuseOfReply(falseReply(2, 1), 0)).orThrow();
         assertEquals(List.of(2), group.executor.faultRecord().convictedVoters());
     }
 
@@ -281,7 +283,7 @@ class ConvictionsTest {
     @Test
     void anAccusationIsBoundedInSize() {
         ByteString large = ByteString.copyFrom(new byte[Limits.ACCUSATION_BYTES_MAX]);
-        assertRefused("at most", group.order(ALICE, CoreCommands.accuseOfVotes(large)));
+        assertRefused("at most", group.order(ALICE, CoreRequests.accuseOfVotes(large)));
     }
 
     @Test

@@ -14,9 +14,11 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -71,7 +73,7 @@ class DueWorkPaceTest {
         nowMicros += PERIOD_MICROS;
         ByteString reading = CoreCommands.clockReading(nowMicros, PERIOD_MICROS);
         for (int id = 0; id < runsMax.length; id++) {
-            run(REPLICAS.get(id), CoreCommands.TAG, CoreCommands.paced(reading, runsMax[id]));
+            run(REPLICAS.get(id), CoreRequests.TAG, CoreCommands.paced(reading, runsMax[id]));
         }
         return bills - before;
     }

@@ -23,12 +23,14 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.pool.RequestPool;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.ServiceProto;
@@ -125,9 +127,9 @@ class FloodsTest {
         ByteString noise = ByteString.fromHex("0f");
         ByteString zero = new NamedRequest(RecordCodec.of(Positive.class).name(), ByteString.EMPTY).encode();
         return Stream.of(
-                Named.of("malformed for the executor", new RequestedOperation(CoreCommands.TAG, noise)),
+                Named.of("malformed for the executor", new RequestedOperation(CoreRequests.TAG, noise)),
                 Named.of("a malformed named request", new RequestedOperation(NamedRequest.TAG, noise)),
-                Named.of("a malformed read", new RequestedOperation(0, CoreCommands.read(NamedRequest.TAG, noise))),
+                Named.of("a malformed read", new RequestedOperation(0, CoreRequests.read(NamedRequest.TAG, noise))),
                 Named.of("a constructor throws", new RequestedOperation(NamedRequest.TAG, zero)),
                 Named.of("a handler throws", typed(new Fail())),
                 Named.of("a handler refuses", typed(new Refuse())),
@@ -149,7 +151,7 @@ class FloodsTest {
                 .build()
                 .toByteString();
         List<Reply> replies = harness.order(
-                envelope(MALLORY, 1, Collections.nCopies(64, new RequestedOperation(CoreCommands.TAG, dense))));
+                envelope(MALLORY, 1, Collections.nCopies(64, new RequestedOperation(CoreRequests.TAG, dense))));
         assertTrue(answered(replies) <= 16, () -> answered(replies) + " were parsed");
     }
 

@@ -14,7 +14,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.Digest;
@@ -69,11 +71,11 @@ class GoldenBytesTest {
                 new BatchOutcome.Answer(Optional.empty(), Optional.empty(), ByteString.EMPTY));
         BatchOutcome execution =
                 new BatchOutcome(3, Digest.ZERO, answers, BatchOutcome.tree(ServiceHarness.groupId(), 3, answers));
-        ByteString attestation = SignedReplies.attestation(ServiceHarness.genesis(), 0, execution);
+        ByteString attestation = BatchReplies.attestation(ServiceHarness.genesis(), 0, execution);
         ByteString signature = SignedReplies.sign(ServiceHarness.identity("replica 0"), attestation);
         assertEquals(
                 golden("signed reply"),
-                hex(SignedReplies.reply(execution, 0, attestation, signature).toByteString()));
+                hex(BatchReplies.reply(execution, 0, attestation, signature).toByteString()));
     }
 
     private static Digest digest(StateImage state) {

@@ -15,14 +15,16 @@ import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.membership.Configuration;
@@ -99,7 +101,7 @@ final class GovernedExecutor {
     }
 
     Reply order(Identity sender, ByteString coreCommand) {
-        return order(envelope(sender, CoreCommands.TAG, coreCommand));
+        return order(envelope(sender, CoreRequests.TAG, coreCommand));
     }
 
     Reply order(Identity sender, AuthorityCommands.Command command) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -41,13 +41,15 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.governance.PermitTable;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.replica.EventFanOut;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
@@ -343,8 +345,8 @@ class HostilePartyTest {
         for (Identity key : List.of(eve, ServiceHarness.identity("delta"))) {
             assertRefused("party is suspended", () -> group.client(key).call(new Whose()));
             assertRefused("party is suspended", () -> group.client(key).call(new Runs(1)));
-            ByteString orderedRead = CoreCommands.read(NamedRequest.TAG, NamedRequest.payloadOf(new Runs(1)));
-            expect(CoreStatus.CLIENT_NOT_PERMITTED, group.execute(key, CoreCommands.TAG, orderedRead));
+            ByteString orderedRead = CoreRequests.read(NamedRequest.TAG, NamedRequest.payloadOf(new Runs(1)));
+            expect(CoreStatus.CLIENT_NOT_PERMITTED, group.execute(key, CoreRequests.TAG, orderedRead));
             assertFalse(executor.mayRead(key.id(), "any topic"));
             assertTrue(applicant(key).isThrottled());
         }
@@ -399,9 +401,9 @@ class HostilePartyTest {
         List<ByteString> envelopes = Stream.of(
                         CoreCommands.clockReading(1),
                         CoreCommands.endorse(ByteString.copyFrom(new byte[1_000])),
-                        CoreCommands.accuseOfVotes(ByteString.EMPTY))
+                        CoreRequests.accuseOfVotes(ByteString.EMPTY))
                 .map(command -> new EnvelopeSigner(executor.configurations().groupId(), replica)
-                        .sign(9, 9, List.of(new RequestedOperation(CoreCommands.TAG, command))))
+                        .sign(9, 9, List.of(new RequestedOperation(CoreRequests.TAG, command))))
                 .toList();
         assertEquals(
                 List.of(false, true, true),

@@ -16,7 +16,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.JavaRelease;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.service.ChangeSetting;

@@ -46,9 +46,11 @@ import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Charter;
@@ -173,8 +175,8 @@ class PermitServiceTest {
         assertEquals(3, as("desk").usage().size());
         Reply ordered = group.executeTogether(
                         identity("desk"),
-                        CoreCommands.TAG,
-                        List.of(CoreCommands.read(NamedRequest.TAG, NamedRequest.payloadOf(new Views(id("ada"))))))
+                        CoreRequests.TAG,
+                        List.of(CoreRequests.read(NamedRequest.TAG, NamedRequest.payloadOf(new Views(id("ada"))))))
                 .get(0);
         assertTrue(NamedRequest.answer(new Views(id("ada")), ordered).orThrow());
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 import static org.kingcobra.bft.testing.ServiceHarness.identity;
 
 import com.google.common.collect.Lists;
@@ -38,10 +38,13 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ClientIdPoll;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.UserRequest;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
@@ -256,9 +259,9 @@ class PortalTest {
                 genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), List.of(COUNTS), old.rules());
         next.restore(old.handOver(genesis, old.rules(), old.sequence() + 1, 0));
         assertTrue(chargedBytes(next) > 0);
-        assertEquals(UserRequest.invalid(), order(next, PORTAL, carrier));
+        assertEquals(UserAdmission.invalid(), order(next, PORTAL, carrier));
         ByteString reading = CoreCommands.clockReading(Limits.ENVELOPE_LIFETIME_MICROS + 1);
-        order(next, replica, new RequestedOperation(CoreCommands.TAG, reading));
+        order(next, replica, new RequestedOperation(CoreRequests.TAG, reading));
         assertEquals(0, chargedBytes(next));
     }
 
@@ -318,11 +321,11 @@ class PortalTest {
         assertTrue(untyped(portal).read(UserRequest.TAG, query).isDone());
         for (Client other :
                 List.of(group.client(BEN), ServiceHarness.with(COUNTS).client(PORTAL))) {
-            assertEquals(UserRequest.invalid(), untyped(other).execute(UserRequest.TAG, command));
-            assertEquals(UserRequest.invalid(), untyped(other).read(UserRequest.TAG, query));
+            assertEquals(UserAdmission.invalid(), untyped(other).execute(UserRequest.TAG, command));
+            assertEquals(UserAdmission.invalid(), untyped(other).read(UserRequest.TAG, query));
         }
         assertEquals(List.of(), group.order(command));
-        assertEquals(UserRequest.invalid(), untyped(portal).read(UserRequest.TAG, command));
+        assertEquals(UserAdmission.invalid(), untyped(portal).read(UserRequest.TAG, command));
         assertFalse(untyped(portal)
                 .execute(UserRequest.TAG, signer.query(RequestedOperation.of(COUNT)))
                 .isDone());
@@ -367,8 +370,8 @@ class PortalTest {
         ByteString valid = signed(1, COUNT);
         RequestedOperation forged = new RequestedOperation(
                 UserRequest.TAG, valid.substring(0, valid.size() - 8).concat(ByteString.copyFrom(new byte[8])));
-        long cost = UserRequest.stepsToVerify(forged);
-        assertEquals(UserRequest.invalid(), state.read(PORTAL.id(), forged.service(), forged.payload()));
+        long cost = UserAdmission.stepsToVerify(forged);
+        assertEquals(UserAdmission.invalid(), state.read(PORTAL.id(), forged.service(), forged.payload()));
         assertEquals(cost, state.readSteps());
 
         ByteString envelope = new EnvelopeSigner(portal.groupId(), PORTAL)
@@ -453,7 +456,7 @@ class PortalTest {
     void subscriptionsAndCoreCommandsAreRefused() {
         assertThrows(UnsupportedOperationException.class, () -> ada.on(Counted.class, event -> {}));
         assertThrows(UnsupportedOperationException.class, () -> new GroupAuthority(ada).proposals());
-        RequestedOperation recall = new RequestedOperation(CoreCommands.TAG, CoreCommands.recall(1, 1));
+        RequestedOperation recall = new RequestedOperation(CoreRequests.TAG, CoreRequests.recall(1, 1));
         assertEquals(List.of("CLIENT_NOT_PERMITTED"), deliver(signer.command(1, recall)));
     }
 

@@ -16,9 +16,11 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -45,7 +47,7 @@ class RecallTest {
     }
 
     private static List<RequestedOperation> recall(long first, int count) {
-        return List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.recall(first, count)));
+        return List.of(new RequestedOperation(CoreRequests.TAG, CoreRequests.recall(first, count)));
     }
 
     private List<BatchOutcome.Answer> order(

@@ -14,11 +14,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.Memberships.MembershipChange;
-import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.MerkleTree;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -59,7 +61,7 @@ class RejoinTest {
     }
 
     private static ByteString rejoin(Identity signer, ByteString nonce, long number, long floor) {
-        RequestedOperation operation = new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(nonce));
+        RequestedOperation operation = new RequestedOperation(CoreRequests.TAG, CoreCommands.rejoin(nonce));
         return new EnvelopeSigner(GENESIS.groupId(), signer).sign(number, floor, List.of(operation));
     }
 
@@ -195,6 +197,6 @@ class RejoinTest {
                 .sign(
                         number,
                         number,
-                        List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.REQUEST_CHECKPOINT))));
+                        List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.REQUEST_CHECKPOINT))));
     }
 }

@@ -17,7 +17,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.MalformedStateException;

@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
@@ -385,7 +386,7 @@ class ServiceFailureTest {
     @Test
     void aMalformedCoreCommandIsRefusedWithoutTheParsersMessage() {
         Reply reply = ServiceHarness.with()
-                .execute(ServiceHarness.identity("alice"), CoreCommands.TAG, ByteString.copyFromUtf8("garbage"));
+                .execute(ServiceHarness.identity("alice"), CoreRequests.TAG, ByteString.copyFromUtf8("garbage"));
         assertEquals("MALFORMED_COMMAND, without effect: expected a CoreCommandProto", reply.toString());
     }
 }

@@ -13,6 +13,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -45,7 +46,7 @@ class ServiceHarnessTest {
         assertThrows(ArithmeticException.class, () -> harness.read(TAG, ByteString.EMPTY));
         assertThrows(
                 ArithmeticException.class,
-                () -> harness.execute(ALICE, CoreCommands.TAG, CoreCommands.read(TAG, ByteString.EMPTY)));
+                () -> harness.execute(ALICE, CoreRequests.TAG, CoreRequests.read(TAG, ByteString.EMPTY)));
         assertThrows(ArithmeticException.class, () -> harness.advanceTo(1));
     }
 

@@ -33,8 +33,10 @@ import org.kingcobra.bft.internal.execution.governance.ServiceRange;
 import org.kingcobra.bft.internal.execution.governance.ServiceSchema;
 import org.kingcobra.bft.internal.execution.governance.ServiceVersions;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.ServiceProto;
@@ -199,7 +201,7 @@ class ServiceVersionsTest {
         announce(List.of(0, 1, 3), NEW);
         assertEquals(List.of(2), shop().awaitedVoters());
         ByteString last =
-                group.envelope(KEYS.get(2), CoreCommands.TAG, newExecutor(NEW).announcement());
+                group.envelope(KEYS.get(2), CoreRequests.TAG, newExecutor(NEW).announcement());
         expect(
                 CoreStatus.MALFORMED_COMMAND,
                 orderTogether(last, command(Shop.TAG, "price")).get(1));
@@ -234,7 +236,7 @@ class ServiceVersionsTest {
         }
         ByteString order = group.envelope(
                 AUTHORITY,
-                CoreCommands.TAG,
+                CoreRequests.TAG,
                 AuthorityCommands.upgrade(Shop.TAG, 2).in(0));
         assertIncompatible(
                 "version 2 of the service shop from batch " + (old.sequence() + 2)
@@ -278,12 +280,12 @@ class ServiceVersionsTest {
                 100,
                 100,
                 List.of(new RequestedOperation(
-                        CoreCommands.TAG, newExecutor(NEW).announcement())));
+                        CoreRequests.TAG, newExecutor(NEW).announcement())));
         group.order(signer.sign(
                         101,
                         100,
                         List.of(new RequestedOperation(
-                                CoreCommands.TAG, newExecutor(OLD).announcement()))))
+                                CoreRequests.TAG, newExecutor(OLD).announcement()))))
                 .orThrow();
         expect(CoreStatus.UPGRADE_REFUSED, group.order(withheld));
         assertEquals(1, shop().activeVersion());

@@ -16,7 +16,9 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
@@ -101,7 +103,7 @@ class StorageLimitTest {
                 .setSequence(group.executor.sequence());
         group.order(
                         AUTHORITY,
-                        CoreCommands.accuseOfReply(SignedReplies.alone(KEYS.get(3), nonsense, ByteString.EMPTY), 0))
+                        CoreRequests.accuseOfReply(SignedReplies.alone(KEYS.get(3), nonsense, ByteString.EMPTY), 0))
                 .orThrow();
         set(AUTHORITY, "3000").orThrow();
     }
@@ -137,7 +139,7 @@ class StorageLimitTest {
 
         expect(
                 CoreStatus.NOT_THE_AUTHORITY,
-                parties.execute(ServiceHarness.identity("replica 0"), CoreCommands.TAG, vote));
+                parties.execute(ServiceHarness.identity("replica 0"), CoreRequests.TAG, vote));
     }
 
     @Test

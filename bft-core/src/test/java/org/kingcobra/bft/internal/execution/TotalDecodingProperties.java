@@ -18,8 +18,11 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.Attestation;
@@ -84,7 +87,7 @@ class TotalDecodingProperties {
     @Property(tries = 300)
     void anyPayloadIsACoreCommandOrIsRefused(@ForAll @Size(max = 40) byte[] payload) {
         ServiceHarness harness = ServiceHarness.with(Register.MOUNT);
-        Reply reply = harness.execute(REPLICA, CoreCommands.TAG, ByteString.copyFrom(payload));
+        Reply reply = harness.execute(REPLICA, CoreRequests.TAG, ByteString.copyFrom(payload));
         assertTrue(reply.effective() || reply.status() != 0);
     }
 
@@ -93,7 +96,7 @@ class TotalDecodingProperties {
             @ForAll int tag, @ForAll @Size(max = 40) byte[] payload, @ForAll("mutations") Mutations mutations) {
         ServiceHarness harness = ServiceHarness.with(Register.MOUNT).expectingFailures();
         harness.execute(ALICE, tag, ByteString.copyFrom(payload));
-        harness.execute(REPLICA, CoreCommands.TAG, mutations.of(CoreCommands.clockReading(1_000_000)));
+        harness.execute(REPLICA, CoreRequests.TAG, mutations.of(CoreCommands.clockReading(1_000_000)));
         assertEquals(2, harness.sequence());
         boolean hitsTheDeliberateBug = tag == Register.TAG && payload.length > 0 && payload[0] == 'x';
         assertEquals(hitsTheDeliberateBug ? 1 : 0, harness.failures().size());
@@ -182,8 +185,8 @@ class TotalDecodingProperties {
     private static SignedReply newReply() {
         BatchExecutor executor = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
         BatchOutcome execution = executor.apply(DecidedBatch.wrapping(1, List.of(GENUINE.toByteArray())));
-        ByteString attestation = SignedReplies.attestation(GENESIS, 0, execution);
-        return SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICA, attestation));
+        ByteString attestation = BatchReplies.attestation(GENESIS, 0, execution);
+        return BatchReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICA, attestation));
     }
 
     private static StateImage newSnapshot() {

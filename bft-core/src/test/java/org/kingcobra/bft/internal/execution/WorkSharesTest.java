@@ -14,9 +14,11 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.model.Identity;
@@ -79,7 +81,7 @@ class WorkSharesTest {
                 }))
                 .unwrap(BatchExecutor.class);
         ByteString reading = new EnvelopeSigner(ServiceHarness.groupId(), ServiceHarness.identity("replica 0"))
-                .sign(1, 1, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(5))));
+                .sign(1, 1, List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(5))));
         BatchOutcome execution = executor.apply(DecidedBatch.wrapping(1, List.of(reading.toByteArray())));
         assertEquals(77, execution.steps() - execution.work().get(0).steps());
     }
@@ -171,7 +173,7 @@ class WorkSharesTest {
         assertEquals(
                 List.of("1", "2", "3", "ahead", "ahead", "ahead"), texts(harness.order(envelope(replica, 6, QUARTER))));
         ByteString reading = new EnvelopeSigner(ServiceHarness.groupId(), replica)
-                .sign(7, 1, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(1))));
+                .sign(7, 1, List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(1))));
         assertTrue(harness.order(reading).get(0).isDone(), "the key is a replica's");
     }
 }

@@ -21,16 +21,16 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.session.SessionCodec;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.client.Replies;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.SignedReplies;
+import org.kingcobra.bft.internal.request.SpentEnvelope;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
@@ -88,7 +88,7 @@ class GroupClientAnswersTest {
         List<CoreCommandProto> commands = new ArrayList<>();
         for (Envelope envelope : group.envelopes().stream().distinct().toList()) {
             for (var operation : envelope.operations()) {
-                if (operation.service() == CoreCommands.TAG) {
+                if (operation.service() == CoreRequests.TAG) {
                     commands.add(CoreCommandProto.parseFrom(operation.payload()));
                 }
             }
@@ -319,7 +319,7 @@ class GroupClientAnswersTest {
     }
 
     private void read(int replica, long executed, String result) {
-        ReadResponse response = ReadResponse.of(new ReadMark(0, 5, executed), ReadResults.encode(Reply.done(result)));
+        ReadResponse response = ReadResponse.of(new ReadMark(0, 5, executed), SessionCodec.encodeRead(Reply.done(result)));
         client.notice(replica, new ReplicaNotice.ReadReply(group.reads.getLast().number(), response));
     }
 
@@ -331,7 +331,7 @@ class GroupClientAnswersTest {
         assertEquals(List.of(), coreCommands());
 
         spent(false, 0, 1, 2);
-        assertEquals(List.of(CoreCommandProto.parseFrom(CoreCommands.recall(number, 1))), coreCommands());
+        assertEquals(List.of(CoreCommandProto.parseFrom(CoreRequests.recall(number, 1))), coreCommands());
         assertEquals(number, lastEnvelope().floor(), "the group must keep the result");
 
         pass(1_500);

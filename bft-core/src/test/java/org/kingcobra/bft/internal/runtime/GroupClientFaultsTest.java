@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.node.client.Replies;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.ReplicaFault;
@@ -29,7 +29,7 @@ class GroupClientFaultsTest {
     private long accusations() {
         return group.envelopes().stream()
                 .flatMap(envelope -> envelope.operations().stream())
-                .filter(operation -> operation.service() == CoreCommands.TAG)
+                .filter(operation -> operation.service() == CoreRequests.TAG)
                 .count();
     }
 

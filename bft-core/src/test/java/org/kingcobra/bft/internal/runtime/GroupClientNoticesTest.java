@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
+import org.kingcobra.bft.internal.execution.session.SessionCodec;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.client.Replies;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Identity;
@@ -64,7 +64,7 @@ class GroupClientNoticesTest {
 
     private void answerRead(int replica, long accepted, long executed, String result) {
         ReadResponse answer =
-                ReadResponse.of(new ReadMark(0, accepted, executed), ReadResults.encode(Reply.done(result)));
+                ReadResponse.of(new ReadMark(0, accepted, executed), SessionCodec.encodeRead(Reply.done(result)));
         client.notice(replica, new ReplicaNotice.ReadReply(group.reads.get(0).number(), answer));
     }
 
@@ -135,7 +135,7 @@ class GroupClientNoticesTest {
         IntStream.range(0, answers).forEach(replica -> answerRead(replica, 5, 5, "state " + replica));
         runTimers();
         assertEquals(
-                CoreCommands.read(1, QUERY),
+                CoreRequests.read(1, QUERY),
                 group.envelopes().get(0).operations().get(0).payload());
         answer(1);
         assertEquals("ordered", reply.getNow(Reply.DONE).text());

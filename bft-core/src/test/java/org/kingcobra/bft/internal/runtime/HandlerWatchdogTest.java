@@ -25,10 +25,11 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -106,7 +107,7 @@ class HandlerWatchdogTest {
     private void runCommandTimerAndQuery(int seconds) {
         RequestedOperation plan =
                 new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new PlanLoan(seconds)));
-        RequestedOperation reading = new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(1_000_000));
+        RequestedOperation reading = new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(1_000_000));
         executor.apply(new DecidedBatch(
                 1,
                 List.of(

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package org.kingcobra.cli.client;
 
 import static java.util.Objects.requireNonNull;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Withdraw;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.idempotency.RequestIds.Attempted;
-import org.kingcobra.bft.internal.execution.typed.Explain;
+import org.kingcobra.bft.internal.request.Explain;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;

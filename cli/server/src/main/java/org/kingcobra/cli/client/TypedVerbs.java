@@ -1,7 +1,7 @@
 package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
@@ -20,8 +20,8 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.events.EventFollower;
-import org.kingcobra.bft.internal.execution.typed.Explain;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.Explain;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;

@@ -1,7 +1,7 @@
 package org.kingcobra.cli.console;
 
 import static java.util.Objects.requireNonNull;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Suppliers;

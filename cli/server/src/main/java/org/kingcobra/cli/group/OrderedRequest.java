@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.UserRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
@@ -64,7 +64,7 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
     private static OrderedRequest of(String caller, RequestedOperation signed) {
         CoreCommandProto core = coreOf(signed);
         RequestedOperation request = inner(signed);
-        if (request.service() == CoreCommands.TAG) {
+        if (request.service() == CoreRequests.TAG) {
             Enum<?> kind = core.hasAuthority() ? core.getAuthority().getCommandCase() : core.getCommandCase();
             return new OrderedRequest(caller, Ascii.toLowerCase(kind.name()), signed.payload(), !core.hasAuthority());
         }
@@ -122,7 +122,7 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
         try {
             return CoreCommandProto.parseFrom(BoundedProtoParser.bounded(
                     CoreCommandProto.getDefaultInstance(),
-                    request.service() == CoreCommands.TAG ? request.payload() : ByteString.EMPTY));
+                    request.service() == CoreRequests.TAG ? request.payload() : ByteString.EMPTY));
         } catch (InvalidProtocolBufferException e) {
             return CoreCommandProto.getDefaultInstance();
         }

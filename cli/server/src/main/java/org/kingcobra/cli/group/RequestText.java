@@ -10,7 +10,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;

@@ -13,9 +13,9 @@ import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -107,7 +107,7 @@ public record AuditedCall(
     private AuditedCall unwrapped() {
         CoreCommandProto core = core();
         RequestedOperation inner = OrderedRequest.inner(request);
-        Kind ofRequest = inner.service() == CoreCommands.TAG ? Kind.CORE : core.hasRead() ? Kind.QUERY : kind;
+        Kind ofRequest = inner.service() == CoreRequests.TAG ? Kind.CORE : core.hasRead() ? Kind.QUERY : kind;
         Kind other = core.hasAuthority() ? Kind.AUTHORITY : ofRequest;
         Optional<String> id = Optional.of(core.getAuthority().getId())
                 .filter(ExecuteOnce::isId)

@@ -17,12 +17,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
-import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.internal.execution.untyped.DueWork;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.ReadEvents;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.model.ClientId;
@@ -155,7 +155,7 @@ public final class CallDecoder {
                     call,
                     Ascii.toLowerCase(core.getAuthority().getCommandCase().name()),
                     inWords(core.getAuthority().toByteString()));
-        } else if (request.service() == CoreCommands.TAG) {
+        } else if (request.service() == CoreRequests.TAG) {
             return untyped(call, Ascii.toLowerCase(core.getCommandCase().name()), bytes(request.payload()));
         }
         Optional<NamedRequest> named =

@@ -14,7 +14,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.UsageException;

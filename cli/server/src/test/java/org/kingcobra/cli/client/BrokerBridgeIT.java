@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.UntypedClient;
 
 /** Callers that misbehave at ActiveMQ. Queues whose name starts with "small" hold only a few messages. */
 @Timeout(300)

@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.request.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.OperationId;

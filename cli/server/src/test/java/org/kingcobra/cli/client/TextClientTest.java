@@ -26,7 +26,7 @@ import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.ApiSchema;

@@ -47,7 +47,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.CommandRun;

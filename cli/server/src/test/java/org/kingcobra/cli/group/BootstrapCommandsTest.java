@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.collect.Maps;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.PartyCard;
 import org.kingcobra.bft.admin.Proposal;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;

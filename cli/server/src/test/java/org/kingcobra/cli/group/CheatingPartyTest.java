@@ -29,7 +29,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.PartyCard;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Charter;

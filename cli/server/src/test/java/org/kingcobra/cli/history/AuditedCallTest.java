@@ -14,9 +14,9 @@ import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.model.ClientId;
@@ -37,7 +37,7 @@ class AuditedCallTest {
     void aRequestIdWithinAnApprovalHidesNoCommand() {
         ByteString once = NamedRequest.payloadOf(new ExecuteOnce("id", GRANT.service(), GRANT.payload()));
         RequestedOperation approval = new RequestedOperation(
-                CoreCommands.TAG,
+                CoreRequests.TAG,
                 CoreCommandProto.newBuilder()
                         .setAuthority(AuthorityCommandProto.newBuilder()
                                 .setProposal(7)

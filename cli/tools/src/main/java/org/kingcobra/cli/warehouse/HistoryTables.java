@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
 import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -153,7 +153,7 @@ final class HistoryTables implements HistoryCommand.Tables {
                     .write(row(leading), List.of(shown.request(), shown.answer()));
         } else if (shown.entry().isEmpty()
                 && call.reply().isDone()
-                && call.request().service() != CoreCommands.TAG
+                && call.request().service() != CoreRequests.TAG
                 && call.kind() != AuditedCall.Kind.QUERY) {
             untyped++;
         }

@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -24,8 +24,8 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.Since;
@@ -196,7 +196,7 @@ class TypedVerbsTest {
                 .execute(NamedRequest.TAG, payload)
                 .is(CoreStatus.UNKNOWN_REQUEST));
         assertTrue(untyped(group.client("alice"))
-                .execute(CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, payload))
+                .execute(CoreRequests.TAG, CoreRequests.read(NamedRequest.TAG, payload))
                 .is(CoreStatus.UNKNOWN_REQUEST));
         assertEquals(
                 ByteString.EMPTY, group.client("alice").call(new Describe(-1)).bytes());

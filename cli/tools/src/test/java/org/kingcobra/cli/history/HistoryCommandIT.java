@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -57,11 +57,12 @@ import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.receipt.BatchEntry;
-import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.BatchReplies;
+import org.kingcobra.bft.internal.request.BatchEntry;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.CoseReceipt;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.runtime.remote.LostGroup;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.Leaf;
@@ -336,7 +337,7 @@ class HistoryCommandIT {
                 .setAuthority(AuthorityCommandProto.newBuilder().setAuthority(AuthorityProto.getDefaultInstance()))
                 .build()
                 .toByteString();
-        assertFalse(untyped(clerk).execute(CoreCommands.TAG, noKeys).isDone());
+        assertFalse(untyped(clerk).execute(CoreRequests.TAG, noKeys).isDone());
         assertFalse(untyped(clerk)
                 .execute(NamedRequest.TAG, new NamedRequest("x\nVALID: forged", ByteString.EMPTY).encode())
                 .isDone());
@@ -510,7 +511,7 @@ class HistoryCommandIT {
                 BatchOutcome.tree(real.group(), firstBatch, answers));
         List<CoseReceipt> signatures = new ArrayList<>();
         for (int id = 0; id < 4; id++) {
-            ByteString attestation = SignedReplies.attestation(
+            ByteString attestation = BatchReplies.attestation(
                     lost.genesis(),
                     new Digest(CoseReceipt.decode(real.parts().get(2), entry.group())
                             .batch()
@@ -518,7 +519,7 @@ class HistoryCommandIT {
                     id,
                     batch);
             SignedReply reply =
-                    SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(replicaKey("old", id), attestation));
+                    BatchReplies.reply(batch, 0, attestation, SignedReplies.sign(replicaKey("old", id), attestation));
             signatures.add(CoseReceipt.of(replicaKey("old", id).id(), SignedReplies.attestationOf(reply), reply));
             entry = SignedReplies.entry(SignedReplies.attestationOf(reply), reply);
         }

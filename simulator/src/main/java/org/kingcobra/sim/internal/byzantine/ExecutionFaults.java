@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.session.SessionCodec;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
@@ -70,7 +71,7 @@ final class ExecutionFaults {
         /** All replicas with this behavior send the same false result, each with a random mark. */
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
-            ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));
+            ByteString falsified = SessionCodec.encodeRead(Reply.done("false result of " + query.toStringUtf8()));
             ByteString said = context.onceIn(4) ? honest.result().orElse(falsified) : falsified;
             boolean declines = context.onceIn(4);
             ReadMark stands = honest.mark();
@@ -143,7 +144,7 @@ final class ExecutionFaults {
         /** The mark is true, so the result competes with those of the correct replicas. */
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
-            return Optional.of(ReadResponse.of(honest.mark(), ReadResults.encode(Reply.done(FALSE_RESULT))));
+            return Optional.of(ReadResponse.of(honest.mark(), SessionCodec.encodeRead(Reply.done(FALSE_RESULT))));
         }
     }
 
@@ -189,7 +190,7 @@ final class ExecutionFaults {
                 long micros = context.random.pick(List.of(0L, 1L, 1L << 53, Long.MAX_VALUE, Long.MIN_VALUE, -1L));
                 ByteString reading = CoreCommands.clockReading(micros);
                 context.environment.request(
-                        signer.sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, reading))));
+                        signer.sign(operation, operation, List.of(new RequestedOperation(CoreRequests.TAG, reading))));
             }
         }
     }

@@ -5,9 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
@@ -105,7 +106,7 @@ final class ForgedConfigurations implements Misbehavior {
             ByteString command =
                     CoreCommands.endorse(context.environment.identity().sign(chain().statement(invented())));
             context.environment.request(new EnvelopeSigner(context.environment.group(), context.environment.identity())
-                    .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command))));
+                    .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreRequests.TAG, command))));
         }
     }
 
@@ -113,7 +114,7 @@ final class ForgedConfigurations implements Misbehavior {
         try {
             ByteString body = SignedEnvelope.parseFrom(envelope).getBody();
             for (Operation operation : EnvelopeBody.parseFrom(body).getOperationsList()) {
-                if (operation.getService() == CoreCommands.TAG) {
+                if (operation.getService() == CoreRequests.TAG) {
                     CoreCommandProto command = CoreCommandProto.parseFrom(operation.getPayload());
                     return command.hasAuthority() || command.hasEndorse();
                 }

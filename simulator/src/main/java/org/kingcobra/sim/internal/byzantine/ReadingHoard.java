@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 
@@ -113,7 +114,7 @@ final class ReadingHoard implements Misbehavior {
         for (int step = 1; step <= STEPS_MAX && proposedMicros + step * STEP_MICROS < endMicros; step++) {
             ByteString reading = CoreCommands.clockReading(proposedMicros + step * STEP_MICROS, PERIOD_MICROS);
             operation++;
-            ordered.add(signer.sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, reading))));
+            ordered.add(signer.sign(operation, operation, List.of(new RequestedOperation(CoreRequests.TAG, reading))));
             for (TreeMap<Long, ByteString> readings : peers.subList(f, peers.size())) {
                 if (step % STEPS_PER_CONFIRMATION == 0 && !readings.isEmpty()) {
                     ordered.add(readings.pollFirstEntry().getValue());

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.Conviction;
@@ -102,7 +102,7 @@ final class ConvictionCheck implements Check {
         }
         checked = event.sequence();
         // Any client could submit an honest reply as evidence, so the executor is asked about one for each batch.
-        unjudged.filter(received -> event.executor().wouldConvict(CoreCommands.accuseOfReply(received.reply(), 0)))
+        unjudged.filter(received -> event.executor().wouldConvict(CoreRequests.accuseOfReply(received.reply(), 0)))
                 .ifPresent(received ->
                         add(event, "a true reply would convict its signer", "replica " + received.replica()));
         unjudged = Optional.empty();

@@ -6,7 +6,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.schema.RecordCodec;
 

@@ -3,9 +3,9 @@ package org.kingcobra.sim.internal.check;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.sim.internal.model.CoreModel;
 
@@ -15,7 +15,7 @@ public final class GovernedCommands {
 
     /** The command that this reply answers, if the operation is the last approval by a key of the authority. */
     public static Optional<RequestedOperation> decidedBy(RequestedOperation operation, Reply reply) {
-        if (operation.service() != CoreCommands.TAG) {
+        if (operation.service() != CoreRequests.TAG) {
             return Optional.empty();
         }
         AuthorityCommandProto approval = CoreModel.parse(operation.payload()).getAuthority();

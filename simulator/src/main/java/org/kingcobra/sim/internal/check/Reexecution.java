@@ -24,11 +24,11 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
@@ -307,7 +307,7 @@ final class Reexecution implements Check, Order {
 
         /** Whether the command must wait until another change of the membership has taken effect. */
         private boolean isPutOff(RequestedOperation operation, Reply actual) {
-            return operation.service() == CoreCommands.TAG && actual.is(CoreStatus.CHANGE_PENDING);
+            return operation.service() == CoreRequests.TAG && actual.is(CoreStatus.CHANGE_PENDING);
         }
 
         private Optional<Reply> execute(Envelope envelope, int index, Reply actual) {
@@ -329,7 +329,7 @@ final class Reexecution implements Check, Order {
                 expect(refusal.get(), envelope, index, actual);
                 return Optional.empty();
             }
-            if (operation.service() == CoreCommands.TAG) {
+            if (operation.service() == CoreRequests.TAG) {
                 services.core()
                         .apply(stepOf(envelope, index), CoreModel.parse(operation.payload()))
                         .ifPresent(prediction -> expect(prediction, envelope, index, actual));

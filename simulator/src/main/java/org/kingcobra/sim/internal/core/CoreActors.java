@@ -18,13 +18,15 @@ import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.BatchReplies;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
@@ -136,9 +138,9 @@ final class CoreActors {
     void see(BatchOutcome batch) {
         if (!batch.leaves().isEmpty()) {
             Identity member = member(newest());
-            ByteString attestation = SignedReplies.attestation(
+            ByteString attestation = BatchReplies.attestation(
                     group.genesis, group.keys.historyId(), newest().replicaIdOf(member.id()), batch);
-            material.add(SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(member, attestation)));
+            material.add(BatchReplies.reply(batch, 0, attestation, SignedReplies.sign(member, attestation)));
         }
     }
 
@@ -277,7 +279,7 @@ final class CoreActors {
             send(
                     member,
                     CoreModel.parse(
-                            CoreCommands.accuseOfReply(SignedReplies.alone(member, nonsense, ByteString.EMPTY), 0)));
+                            CoreRequests.accuseOfReply(SignedReplies.alone(member, nonsense, ByteString.EMPTY), 0)));
         }
     }
 
@@ -328,7 +330,7 @@ final class CoreActors {
     }
 
     private RequestedOperation approval(AuthorityCommands.Command command) {
-        return new RequestedOperation(CoreCommands.TAG, command.in(newest().number()));
+        return new RequestedOperation(CoreRequests.TAG, command.in(newest().number()));
     }
 
     /** Mostly the current key of one of the first clients, and sometimes its first key. */
@@ -358,7 +360,7 @@ final class CoreActors {
             operations.add(new RequestedOperation(Mount.FIRST_TAG, ByteString.EMPTY));
         }
         sign(sender, 0, operations);
-        Reply open = executor.read(holders.get(0), CoreCommands.TAG, AuthorityCommands.proposalsAfter(lastApproved));
+        Reply open = executor.read(holders.get(0), CoreRequests.TAG, AuthorityCommands.proposalsAfter(lastApproved));
         for (Proposal each : Answer.of(open, RecordCodec.of(Proposal.Listing.class))
                 .orThrow()
                 .proposals()) {
@@ -385,7 +387,7 @@ final class CoreActors {
         long next = nextNumber(new ClientInstance(client.id(), instance));
         if (onceIn(4)) {
             operations.add(new RequestedOperation(
-                    CoreCommands.TAG, CoreCommands.recall(Math.max(0, next - random.below(8)), random.below(4))));
+                    CoreRequests.TAG, CoreRequests.recall(Math.max(0, next - random.below(8)), random.below(4))));
         }
         long first = onceIn(30)
                 ? Limits.operationMax(executor.sequence() + 1) - random.below(3)
@@ -404,7 +406,7 @@ final class CoreActors {
     }
 
     private static RequestedOperation operationOf(CoreCommandProto command) {
-        return new RequestedOperation(CoreCommands.TAG, command.toByteString());
+        return new RequestedOperation(CoreRequests.TAG, command.toByteString());
     }
 
     private void send(Identity sender, CoreCommandProto command) {

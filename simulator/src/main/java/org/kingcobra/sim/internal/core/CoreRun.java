@@ -18,11 +18,11 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -60,7 +60,7 @@ final class CoreRun {
     private record Line(long sequence, OperationId id, RequestedOperation operation, Reply reply) {
         @Override
         public String toString() {
-            String command = operation.service() == CoreCommands.TAG
+            String command = operation.service() == CoreRequests.TAG
                     ? TextFormat.printer()
                             .printToString(CoreModel.parse(operation.payload()))
                             .replaceAll("\\s+", " ")
@@ -161,11 +161,11 @@ final class CoreRun {
         BatchOutcome execution = CoreGroup.upgraded(executor).apply(batch, (id, operation, reply) -> {
             lines.add(new Line(batch.sequence(), id, operation, reply));
             spent.executed(id, reply);
-            if (operation.service() == CoreCommands.TAG && ReplyProseCheck.isIn(reply)) {
+            if (operation.service() == CoreRequests.TAG && ReplyProseCheck.isIn(reply)) {
                 violate(NO_LIBRARY_BUG, "library bug: a reply holds the sentence " + reply.text());
             }
             if (reply.isDone()
-                    && operation.service() == CoreCommands.TAG
+                    && operation.service() == CoreRequests.TAG
                     && CoreModel.parse(operation.payload()).hasStarted()) {
                 copies.started(deciding.replicaIdOf(id.client()), batch.sequence());
             }

@@ -12,7 +12,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.Limits;

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -62,7 +62,7 @@ final class ByzantineCommandGenerator implements Observer {
             executed.envelopes().stream()
                     .flatMap(bytes -> group.identities().envelopes().check(bytes).toOptional().stream())
                     .flatMap(envelope -> envelope.operations().stream())
-                    .filter(operation -> operation.service() == CoreCommands.TAG)
+                    .filter(operation -> operation.service() == CoreRequests.TAG)
                     .map(operation -> CoreModel.parse(operation.payload()))
                     .filter(command -> !command.hasRead())
                     .forEach(material::add);
@@ -76,7 +76,7 @@ final class ByzantineCommandGenerator implements Observer {
         group.newestState(replicaId -> true).ifPresent(executor -> {
             for (int i = random.below(COMMANDS_MAX); i >= 0; i--) {
                 operations.add(new RequestedOperation(
-                        CoreCommands.TAG, generator.any(sender, executor).toByteString()));
+                        CoreRequests.TAG, generator.any(sender, executor).toByteString()));
             }
         });
         return operations;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

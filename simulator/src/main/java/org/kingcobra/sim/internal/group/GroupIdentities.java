@@ -13,18 +13,18 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
-import org.kingcobra.bft.internal.execution.BatchValidation;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.Memberships.MembershipChange;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -236,7 +236,7 @@ final class GroupIdentities {
     /** A replica's envelope with one core command. */
     ByteString sign(int replicaId, long operation, ByteString command) {
         return new EnvelopeSigner(groupId(), replica(replicaId))
-                .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
+                .sign(operation, operation, List.of(new RequestedOperation(CoreRequests.TAG, command)));
     }
 
     /** The cached digest of an envelope. Invariants need it after every batch. */
@@ -249,7 +249,7 @@ final class GroupIdentities {
     }
 
     boolean proves(Evidence evidence) {
-        return BatchValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys));
+        return EvidenceCheck.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys));
     }
 
     /** Whether the replica has signed the answer. */

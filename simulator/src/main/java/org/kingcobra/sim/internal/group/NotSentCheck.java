@@ -5,8 +5,8 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.OperationId;
 
 /**

@@ -7,9 +7,10 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.BatchReplies;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
@@ -124,9 +125,9 @@ public final class ScriptedReplica {
     }
 
     public SignedReply sign(BatchOutcome batch, int leaf) {
-        ByteString attestation = SignedReplies.attestation(
+        ByteString attestation = BatchReplies.attestation(
                 group.identities().genesis(), group.identities().historyId(), replicaId, batch);
-        return SignedReplies.reply(batch, leaf, attestation, SignedReplies.sign(key, attestation));
+        return BatchReplies.reply(batch, leaf, attestation, SignedReplies.sign(key, attestation));
     }
 
     /** The record that a replica keeps in its folder. */

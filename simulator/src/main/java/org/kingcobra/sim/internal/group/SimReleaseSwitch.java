@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.governance.Platform;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.log.LogSalvage;
 import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.Identity;
@@ -135,7 +135,7 @@ final class SimReleaseSwitch extends OperatorScript {
             ByteString command = AuthorityCommands.request(change.requestTo(CoreModel.CORE))
                     .in(executor.configurations().newest().number());
             order = Optional.of(
-                    sign(key, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)), executor));
+                    sign(key, operation, List.of(new RequestedOperation(CoreRequests.TAG, command)), executor));
         }
         send(order.orElseThrow());
         return false;

@@ -4,14 +4,14 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
+import org.kingcobra.bft.internal.execution.BatchReplies;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
 import org.kingcobra.bft.internal.node.replica.ReplyRouter;
+import org.kingcobra.bft.internal.request.SpentEnvelope;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -46,7 +46,7 @@ final class SimReplyRouter implements ReplyRouter.Out {
             clockReporter.work();
         }
         router.onExecuted(
-                batch, execution, SignedReplies.attestation(group.identities().genesis(), replicaId, execution));
+                batch, execution, BatchReplies.attestation(group.identities().genesis(), replicaId, execution));
     }
 
     @Override

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.ServiceStatus;
@@ -142,7 +142,7 @@ final class SimUpgrade extends OperatorScript {
         operation = Math.max(operation + group.session().mounts().size(), executor.firstFreeOperation(authority.id()));
         List<RequestedOperation> orders = group.session().mounts().stream()
                 .map(mount -> new RequestedOperation(
-                        CoreCommands.TAG,
+                        CoreRequests.TAG,
                         AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
                                 .in(executor.configurations().newest().number())))
                 .toList();

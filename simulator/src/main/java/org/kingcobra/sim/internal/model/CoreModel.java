@@ -25,11 +25,11 @@ import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.RecallProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
@@ -166,7 +166,7 @@ public final class CoreModel implements Model.Clients {
     public static boolean survivesSuspension(RequestedOperation operation, int index) {
         Request<?> request = clientRequestIn(operation).orElse(null);
         return index == 0
-                && (operation.service() == CoreCommands.TAG
+                && (operation.service() == CoreRequests.TAG
                         || request instanceof RevokeClient
                         || request instanceof DropPermits
                         || request instanceof Query);
@@ -189,7 +189,7 @@ public final class CoreModel implements Model.Clients {
 
     /** Whether a replica's key may sign this operation. */
     public static boolean isOfReplicas(RequestedOperation operation) {
-        return operation.service() == CoreCommands.TAG
+        return operation.service() == CoreRequests.TAG
                 && switch (parse(operation.payload()).getCommandCase()) {
                     case CLOCK_READING,
                             REJOIN,
@@ -230,7 +230,7 @@ public final class CoreModel implements Model.Clients {
 
     /** The refusal of a service's or the authority's command, unless its deadline lies within the next ten minutes. */
     public Optional<Prediction> untimely(long deadlineMicros, RequestedOperation operation, long nowMicros) {
-        if (operation.service() == CoreCommands.TAG
+        if (operation.service() == CoreRequests.TAG
                 && !parse(operation.payload()).hasAuthority()) {
             return Optional.empty();
         } else if (deadlineMicros < nowMicros) {

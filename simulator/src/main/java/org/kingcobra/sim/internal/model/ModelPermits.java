@@ -35,9 +35,9 @@ import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.admin.Permit.Role;
 import org.kingcobra.bft.admin.Permit.State;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto.CommandCase;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -182,7 +182,7 @@ public final class ModelPermits {
     /** Whether the group refuses this operation because a viewer signs or sends it. */
     public boolean refusesViewer(ClientId key, RequestedOperation operation) {
         return isViewer(key)
-                && (operation.service() != CoreCommands.TAG
+                && (operation.service() != CoreRequests.TAG
                         || !QUESTIONS.contains(
                                 CoreModel.parse(operation.payload()).getCommandCase()));
     }

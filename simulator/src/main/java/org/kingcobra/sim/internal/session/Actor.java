@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The program of an honest client. The simulator asks it for operations, and gives it the replies. */

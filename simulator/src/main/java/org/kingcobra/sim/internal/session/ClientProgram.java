@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.typed.ReadEvents;
+import org.kingcobra.bft.internal.request.ReadEvents;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.sim.internal.session.Actor.EventOracle;
 

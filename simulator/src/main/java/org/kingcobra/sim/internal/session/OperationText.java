@@ -3,7 +3,7 @@ package org.kingcobra.sim.internal.session;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 
 /** Shows a workload's operations, answers and events on the page of a run. Each text is one line. */
 public interface OperationText {

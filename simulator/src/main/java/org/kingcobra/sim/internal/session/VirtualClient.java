@@ -17,10 +17,10 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.events.EventFeed;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.OperationId;
@@ -84,7 +84,7 @@ final class VirtualClient implements UntypedClient {
 
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        return submit(CoreCommands.TAG, CoreCommands.read(service, query));
+        return submit(CoreRequests.TAG, CoreRequests.read(service, query));
     }
 
     @Override

@@ -5,7 +5,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 
 /** Operations as words, for people who read a failing run. */
 final class TextOperations {

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;

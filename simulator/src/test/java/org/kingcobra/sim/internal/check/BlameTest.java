@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.BatchReplies;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Digest;
@@ -36,8 +37,8 @@ class BlameTest {
                 Digest.of(bytes),
                 List.of(answer),
                 BatchOutcome.tree(fixture.genesis.groupId(), sequence, List.of(answer)));
-        ByteString attestation = SignedReplies.attestation(fixture.genesis, replica, execution);
-        return SignedReplies.reply(
+        ByteString attestation = BatchReplies.attestation(fixture.genesis, replica, execution);
+        return BatchReplies.reply(
                 execution, 0, attestation, SignedReplies.sign(fixture.replicas.get(replica), attestation));
     }
 

@@ -15,22 +15,22 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
+import org.kingcobra.bft.internal.request.MerkleTree;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientInstance;
@@ -92,7 +92,7 @@ final class CheckFixture {
                             .filter(signed -> signed.replica() == replica)
                             .isPresent(),
                     evidence ->
-                            BatchValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys)),
+                            EvidenceCheck.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys)),
                     () -> membership),
             Set.of(1),
             counted(),

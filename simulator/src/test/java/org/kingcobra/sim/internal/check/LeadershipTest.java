@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
@@ -18,6 +16,9 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.SimEvent.Judged;
@@ -200,7 +201,7 @@ class LeadershipTest {
                 .sign(
                         1,
                         1,
-                        List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(Digest.ZERO.bytes()))));
+                        List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.rejoin(Digest.ZERO.bytes()))));
         fixture.apply(1, rejoin);
         fixture.execute(1); // It is the first batch that the checks see.
         long first = 2L + CheckFixture.SETTINGS.window();

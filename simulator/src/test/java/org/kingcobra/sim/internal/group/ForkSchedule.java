@@ -14,10 +14,11 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -285,7 +286,7 @@ final class ForkSchedule {
                 .sign(
                         operation,
                         operation,
-                        List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(nonce))));
+                        List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.rejoin(nonce))));
         IntStream.range(0, group.replicaCount())
                 .forEach(to -> deliver(replicaId, side, to, new SimMessage.Request(envelope)));
     }

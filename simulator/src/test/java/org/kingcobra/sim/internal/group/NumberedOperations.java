@@ -13,7 +13,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.session.Actor;

@@ -28,7 +28,7 @@ import org.kingcobra.bft.internal.archive.backup.BackupTaker;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.Configuration;

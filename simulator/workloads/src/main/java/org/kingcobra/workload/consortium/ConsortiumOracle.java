@@ -43,15 +43,16 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
-import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.ReadEvents;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.UserRequest;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.PublishedEvent;
@@ -327,7 +328,7 @@ final class ConsortiumOracle {
         if (commerce.judges(operation.payload()) || isCheckedElsewhere(operation, given)) {
             return given;
         }
-        if (operation.service() == CoreCommands.TAG) {
+        if (operation.service() == CoreRequests.TAG) {
             AuthorityCommandProto command = CoreModel.parse(operation.payload()).getAuthority();
             boolean isLimit = SettingChecks.changesLimit(command.getRequest());
             if (isLimit || PersonalDataService.handles(command.getRequest()) || commerce.judges(command.getRequest())) {
@@ -344,7 +345,7 @@ final class ConsortiumOracle {
      * changes must be refused.
      */
     private static boolean isCheckedElsewhere(RequestedOperation operation, Reply given) {
-        if (operation.service() != CoreCommands.TAG) {
+        if (operation.service() != CoreRequests.TAG) {
             return PersonalDataService.handles(operation.payload());
         }
         CoreCommandProto core = CoreModel.parse(operation.payload());
@@ -579,7 +580,7 @@ final class ConsortiumOracle {
                 if (!parties.serves(envelope.client()) || parties.suspends(envelope.client(), operation, i)) {
                     compare(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED), given.get(i), operation, call);
                 } else if (nowMicros > envelope.deadlineMicros()
-                        && (operation.service() != CoreCommands.TAG
+                        && (operation.service() != CoreRequests.TAG
                                 || CoreModel.parse(operation.payload()).hasAuthority())) {
                     compare(Reply.refused(CoreStatus.DEADLINE_EXCEEDED), given.get(i), operation, call);
                     record(envelope, i, given.get(i));
@@ -590,7 +591,7 @@ final class ConsortiumOracle {
                     compare(expectOf(envelope, operation, call, actual), actual, operation, call);
                     least += given.get(i).effective() ? 0 : EnvelopeWork.REFUSAL_STEPS;
                     // Parsing a core command costs at least a step for each byte of its first 64 KiB.
-                    least += operation.service() == CoreCommands.TAG
+                    least += operation.service() == CoreRequests.TAG
                             ? Math.min(operation.payload().size(), 1 << 16) - 1
                             : 0;
                     record(envelope, i, given.get(i));

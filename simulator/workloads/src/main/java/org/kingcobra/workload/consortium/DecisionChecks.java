@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 
 /**

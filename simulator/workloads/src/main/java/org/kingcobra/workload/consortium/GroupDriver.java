@@ -29,10 +29,11 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
@@ -287,7 +288,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
                 .map(machine -> sign(
                         machine.key,
                         List.of(new RequestedOperation(
-                                CoreCommands.TAG,
+                                CoreRequests.TAG,
                                 CoreCommands.clockReading(
                                         forger.runs(machine) ? random.below(3) * now : now,
                                         !forger.runs(machine) || random.below(2) == 0 ? periodMicros : 0)))))

@@ -23,7 +23,8 @@ import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -147,7 +148,7 @@ final class PartyChanges {
     private void rejoinAs(ScriptedReplica stolen) {
         ByteString nonce = Digest.hasher().add(group.random.nextLong()).digest().bytes();
         group.cluster.submit(List.of(
-                group.sign(stolen.key, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(nonce))))));
+                group.sign(stolen.key, List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.rejoin(nonce))))));
     }
 
     void admit(String party, int step) {
@@ -222,9 +223,9 @@ final class PartyChanges {
                 .filter(each -> !each.leaves().isEmpty())
                 .findFirst()
                 .orElseThrow();
-        ByteString accusation = CoreCommands.accuseOfReply(
+        ByteString accusation = CoreRequests.accuseOfReply(
                 old.sign(group.forger.withFalseAnswer(batch, 0), 0), Limits.ACCUSATION_BYTES_MAX);
-        group.call(business.operator(group), new RequestedOperation(CoreCommands.TAG, accusation));
+        group.call(business.operator(group), new RequestedOperation(CoreRequests.TAG, accusation));
         group.pass(TimeUnit.SECONDS.toMicros(1));
         group.await(
                 "a standby to take over",

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 
 /** The replicas of a consortium. A recovery replaces the group. */

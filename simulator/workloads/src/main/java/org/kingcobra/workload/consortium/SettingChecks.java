@@ -14,7 +14,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.ChangeSetting;
 

@@ -22,7 +22,7 @@ import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.ChangeSetting;

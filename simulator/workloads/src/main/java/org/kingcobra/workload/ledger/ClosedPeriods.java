@@ -8,7 +8,7 @@ import java.util.Map;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.Statement;

@@ -12,7 +12,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.internal.event.Check;

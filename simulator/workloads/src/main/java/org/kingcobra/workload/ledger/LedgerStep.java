@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerStatus;

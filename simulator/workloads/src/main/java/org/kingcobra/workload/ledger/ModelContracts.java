@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.Asset;

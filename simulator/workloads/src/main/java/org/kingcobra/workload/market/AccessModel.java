@@ -8,7 +8,7 @@ import java.util.Set;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.MessagingCommands.GrantRight;

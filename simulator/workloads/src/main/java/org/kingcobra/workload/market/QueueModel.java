@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.market.MarketCommands.Acknowledge;
 import org.kingcobra.market.MarketCommands.ClaimItem;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionResult.Fused;

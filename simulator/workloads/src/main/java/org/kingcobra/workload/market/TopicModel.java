@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.DeleteTopic;

@@ -20,12 +20,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule.StateTime;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.internal.runtime.FailureLog;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HandlerWatchdog;
@@ -214,7 +214,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
 
     @Override
     public CompletableFuture<Reply> submitAsReplica(ByteString coreCommand) {
-        return requireNonNull(client).submit(CoreCommands.TAG, coreCommand);
+        return requireNonNull(client).submit(CoreRequests.TAG, coreCommand);
     }
 
     @Override

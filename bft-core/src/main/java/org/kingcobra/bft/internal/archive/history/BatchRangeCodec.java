@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.util.wire.HistoryBatchesProto;
@@ -100,7 +100,7 @@ final class BatchRangeCodec {
             EnvelopeBody body =
                     EnvelopeBody.parseFrom(SignedEnvelope.parseFrom(envelope).getBody());
             return body.getOperationsCount() == 1
-                    && body.getOperations(0).getService() == CoreCommands.TAG
+                    && body.getOperations(0).getService() == CoreRequests.TAG
                     && BoundedProtoParser.parse(
                                     CoreCommandProto.getDefaultInstance(),
                                     body.getOperations(0).getPayload())

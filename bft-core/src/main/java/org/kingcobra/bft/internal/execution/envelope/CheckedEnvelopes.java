@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.kingcobra.bft.internal.execution.envelope.Envelope.EnvelopeReader;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.Envelope.EnvelopeReader;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 

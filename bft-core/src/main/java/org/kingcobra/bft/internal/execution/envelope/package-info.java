@@ -1,7 +1,5 @@
 /**
- * Parses and authenticates envelopes. An envelope is the signed message in which a client submits its operations. This
- * package also defines the limits that all replicas apply to those operations. Start with
- * {@link org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck}.
+ * A replica's cache of authenticated envelopes, and the limits that all replicas apply to their operations.
  *
  * <p>The code is deterministic, and does not depend on the executor.
  */

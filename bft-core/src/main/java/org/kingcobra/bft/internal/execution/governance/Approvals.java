@@ -15,7 +15,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.authority.AuthorityCommands.Command;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;

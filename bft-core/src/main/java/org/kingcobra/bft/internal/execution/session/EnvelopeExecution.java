@@ -8,7 +8,7 @@ import java.util.function.LongPredicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.request.Envelope;
 
 /**
  * Executes the operations of one envelope in order, each at most once (rule 16). An operation is below the floor,

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.session.ClientSession.SessionHistory;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.ReadResults;
 import org.kingcobra.bft.internal.util.wire.ClientSessionState;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.ExecutedRunState;
@@ -84,6 +85,11 @@ public final class SessionCodec {
         return Leaf.newBuilder().setReply(answer).build().toByteString();
     }
 
+    /** The answer to an unordered read. Equal answers give equal bytes. */
+    public static ByteString encodeRead(Reply reply) {
+        return encode(reply).toByteString();
+    }
+
     static OperationResult encode(Reply reply) {
         if (reply.effective() && reply.isDone() && reply.result().isEmpty()) {
             return DONE;
@@ -95,10 +101,6 @@ public final class SessionCodec {
                 .setStatus(reply.status())
                 .setResult(reply.result())
                 .build();
-    }
-
-    static Reply decode(OperationResult result) {
-        return new Reply(result.getEffective(), result.getStatus(), result.getResult());
     }
 
     /**
@@ -154,9 +156,9 @@ public final class SessionCodec {
         }
         ExecutedRun run = new ExecutedRun(encoded.getFirst(), count);
         run.executedAt(encoded.getSequence());
-        Reply first = decode(encoded.getResults(0));
+        Reply first = ReadResults.decode(encoded.getResults(0));
         for (int i = 0; i < count; i++) {
-            run.add(encoded.getFingerprints(i), encoded.getResultsCount() == 1 ? first : decode(encoded.getResults(i)));
+            run.add(encoded.getFingerprints(i), encoded.getResultsCount() == 1 ? first : ReadResults.decode(encoded.getResults(i)));
         }
         return run;
     }

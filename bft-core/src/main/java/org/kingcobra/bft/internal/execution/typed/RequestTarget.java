@@ -5,8 +5,9 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.untyped.Context;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.request.Explain;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.schema.ApiSchema;
 
 /** Takes requests by name. It is a typed service, or the executor's own settings. */

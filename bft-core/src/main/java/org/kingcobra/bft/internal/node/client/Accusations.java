@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.node.client.ReplyCollector.Dispute;
 import org.kingcobra.bft.internal.node.client.ReplyCollector.ReplicaAnswer;
+import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -120,7 +120,7 @@ final class Accusations {
     void awaitQuorum(long firstOperation, List<ReplicaAnswer> believed, long nowMicros) {
         if (unconfirmed.size() < InFlight.LATE_ENVELOPES_MAX) {
             List<ByteString> commands = believed.stream()
-                    .map(answer -> CoreCommands.accuseOfReply(answer.reply(), 0))
+                    .map(answer -> CoreRequests.accuseOfReply(answer.reply(), 0))
                     .toList();
             unconfirmed.put(firstOperation, new Unconfirmed(commands, nowMicros + settings.retryMicros()));
         }
@@ -140,7 +140,7 @@ final class Accusations {
     }
 
     private ByteString command(SignedReply reply) {
-        return CoreCommands.accuseOfReply(reply, Math.min(REPLY_BYTES_MAX, settings.envelopeBytes()));
+        return CoreRequests.accuseOfReply(reply, Math.min(REPLY_BYTES_MAX, settings.envelopeBytes()));
     }
 
     private void submit(ClientId key, ByteString command) {

@@ -18,17 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.MessageBodyId;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.node.client.ClientEffect.Withdrawn;
 import org.kingcobra.bft.internal.node.client.InFlight.OutgoingEnvelope;
 import org.kingcobra.bft.internal.node.client.OperationQueue.Asked;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.SignedReplies;
+import org.kingcobra.bft.internal.request.SignedReplies.Verified;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -206,7 +206,7 @@ public final class ClientCore<C> {
         this.accusations = new Accusations(
                 io::configuration,
                 settings,
-                command -> addUnawaited(new RequestedOperation(CoreCommands.TAG, command)));
+                command -> addUnawaited(new RequestedOperation(CoreRequests.TAG, command)));
     }
 
     public ClientInstance instance() {
@@ -630,7 +630,7 @@ public final class ClientCore<C> {
         }
         if (settings.verifiesAll()
                 && collector.accepted().isPresent()
-                && !envelope.operations().stream().map(Asked::operation).allMatch(CoreCommands::isAccusation)) {
+                && !envelope.operations().stream().map(Asked::operation).allMatch(CoreRequests::isAccusation)) {
             accusations.awaitQuorum(envelope.firstOperation(), collector.believed(), nowMicros);
         }
         return Optional.of(finish(envelope, nowMicros));
@@ -764,9 +764,9 @@ public final class ClientCore<C> {
         long number = queue.nextNumber();
         long floor = sent.floor(number);
         if (number - floor < Limits.WINDOW_OPERATIONS) {
-            ByteString command = CoreCommands.recall(
+            ByteString command = CoreRequests.recall(
                     envelope.firstOperation(), envelope.operations().size());
-            List<RequestedOperation> operations = List.of(new RequestedOperation(CoreCommands.TAG, command));
+            List<RequestedOperation> operations = List.of(new RequestedOperation(CoreRequests.TAG, command));
             ByteString bytes;
             try {
                 bytes = signer.sign(number, floor, operations);

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.status.ReplicaFault;

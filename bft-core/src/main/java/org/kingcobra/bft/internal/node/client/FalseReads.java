@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.RequestedOperation;
+import org.kingcobra.bft.internal.request.UserRequest;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -36,7 +36,7 @@ final class FalseReads {
             RequestedOperation challenge = UserRequest.ordered(query.service(), query.payload());
             unsent.add(challenge);
             submit.accept(challenge);
-            submit.accept(new RequestedOperation(CoreCommands.TAG, CoreCommands.reportFalseRead(replica)));
+            submit.accept(new RequestedOperation(CoreRequests.TAG, CoreRequests.reportFalseRead(replica)));
         }
     }
 

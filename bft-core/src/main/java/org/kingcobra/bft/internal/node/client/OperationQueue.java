@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Limits;
 
 /** Operations that wait to be gathered into an envelope. */

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.request.Envelope;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.util.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.util.wire.LinkRelayReply.Verdict;

@@ -1,6 +1,6 @@
 package org.kingcobra.bft.internal.node.client;
 
-import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Decoded;

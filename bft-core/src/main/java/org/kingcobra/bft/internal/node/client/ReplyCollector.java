@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.request.SignedReplies.Verified;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ReplicaKey;

@@ -5,12 +5,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.status.ReplicaFault;
@@ -57,12 +58,12 @@ final class FaultReporter {
     /** On proof against a peer: keep it until the group has executed it. */
     void report(Evidence evidence) {
         ByteString encoded = MessageCodec.encode(evidence, order.membership());
-        ByteString command = CoreCommands.accuseOfVotes(encoded);
+        ByteString command = CoreRequests.accuseOfVotes(encoded);
         if (command.size() <= Limits.ACCUSATION_BYTES_MAX
                 && validation.isWithinSize(command.concat(ENVELOPE_OVERHEAD))) {
             accusations.putIfAbsent(evidence.accused(), command);
         } else {
-            ReplicaFault fault = BatchValidation.faultOf(
+            ReplicaFault fault = EvidenceCheck.faultOf(
                     evidence, encoded, order.membership().chain());
             io.warn("cannot accuse " + fault.accused().name() + ", because the proof has " + command.size()
                     + " bytes. Check it with client.faults(), and run 'kingcobra govern replace'");

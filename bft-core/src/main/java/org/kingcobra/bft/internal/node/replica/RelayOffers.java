@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.internal.util.RoundRobinQueues;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.util.wire.LinkRelayReply.Verdict;

@@ -10,11 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.BatchReplies;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.EnvelopeHeader;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
@@ -130,7 +131,7 @@ public final class ReplyRouter {
                 topics.add(answer.topic().get());
                 continue;
             }
-            Supplier<SignedReply> reply = () -> SignedReplies.reply(execution, leaf, attestation, signature.get());
+            Supplier<SignedReply> reply = () -> BatchReplies.reply(execution, leaf, attestation, signature.get());
             EnvelopeHeader header = routed.get(answer.request());
             if (header == null) {
                 out.answer(answer, reply);

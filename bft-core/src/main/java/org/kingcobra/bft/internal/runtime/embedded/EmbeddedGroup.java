@@ -22,13 +22,13 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.execution.determinism.ReleaseHistory;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.Links;
@@ -172,7 +172,7 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
     /** The folder holds the keys of the first replicas alone, so the group could not start again with others. */
     @Override
     public void checkSupported(RequestedOperation operation) {
-        if (durability != Durability.MEMORY && CoreCommands.changesReplicas(operation)) {
+        if (durability != Durability.MEMORY && CoreRequests.changesReplicas(operation)) {
             throw new UnsupportedOperationException(
                     "an embedded group in a folder keeps its replicas. To change their number or keys, move its state to a new folder with Backups.recover");
         }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.schema.ApiSchema;

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice.EventHint;
 import org.kingcobra.bft.internal.node.replica.SubscriptionQuotas;
+import org.kingcobra.bft.internal.request.EvidenceCheck;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.GroupClient;
@@ -218,14 +218,14 @@ abstract class RemoteGroup extends ClientRuntime {
 
     /** Keeps the first proof against each key. Evidence that proves nothing is a malformed frame. */
     final void judge(ByteString evidence) throws InvalidProtocolBufferException {
-        ClientId convicted = BatchValidation.convicted(evidence, chain, signatures())
+        ClientId convicted = EvidenceCheck.convicted(evidence, chain, signatures())
                 .orElseThrow(() -> new InvalidProtocolBufferException("expected evidence that convicts a replica"));
         if (chain.newest().replicaIdOf(convicted) < 0) {
             return; // A retired key may sign anything, and another key may hold its replica id.
         }
         proofs.putIfAbsent(
                 convicted,
-                BatchValidation.faultOf(MessageCodec.decodeEvidence(evidence).orElseThrow(), evidence, chain));
+                EvidenceCheck.faultOf(MessageCodec.decodeEvidence(evidence).orElseThrow(), evidence, chain));
     }
 
     @Override

@@ -28,15 +28,16 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -239,7 +240,7 @@ class StoredGroupTest {
         /** Returns the sequence number of the command's batch. */
         long order(Identity sender, ByteString command) throws IOException {
             long next = executor.sequence() + 1;
-            var operation = new RequestedOperation(CoreCommands.TAG, command);
+            var operation = new RequestedOperation(CoreRequests.TAG, command);
             decide(Batch.of(List.of(new EnvelopeSigner(groupId, sender).sign(next, next, List.of(operation)))));
             return next;
         }

@@ -15,12 +15,13 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.util.wire.HistoryCheckpointProto;
@@ -124,7 +125,7 @@ final class MadeHistory {
         ChainPoint point = ChainPoint.startOf(BOOTSTRAPPED);
         for (int i = 1; i <= 30; i++) {
             RequestedOperation request = i % 2 == 0
-                    ? new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(i))
+                    ? new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(i))
                     : new RequestedOperation(1, ByteString.copyFromUtf8(i == 5 ? fifth : "command " + i));
             Batch batch = Batch.of(
                     List.of(new EnvelopeSigner(ID, Identities.wellKnown("alice")).sign(i, i, List.of(request))));

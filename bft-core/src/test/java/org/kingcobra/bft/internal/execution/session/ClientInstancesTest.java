@@ -17,12 +17,13 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -156,7 +157,7 @@ class ClientInstancesTest {
         BatchValidation validation =
                 new BatchValidation(new CheckedEnvelopes(CHECK), () -> harness.unwrap(BatchExecutor.class));
         List<RequestedOperation> reading =
-                List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(5)));
+                List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(5)));
         Identity replica = ServiceHarness.identity("replica 0");
         ByteString plain = new EnvelopeSigner(ServiceHarness.groupId(), replica, 0).sign(1, 1, reading);
         ByteString other = new EnvelopeSigner(ServiceHarness.groupId(), replica, 1).sign(1, 1, reading);

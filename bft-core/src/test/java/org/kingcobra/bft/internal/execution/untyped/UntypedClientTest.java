@@ -12,6 +12,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.request.UntypedClient;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class UntypedClientTest {

@@ -16,10 +16,10 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.OperationId;
 

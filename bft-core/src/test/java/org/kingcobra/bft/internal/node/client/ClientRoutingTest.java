@@ -20,13 +20,13 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.Envelope;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 
 /** A client's choice of the receivers, of the repliers, and of the signatures that it checks (rule 23). */
@@ -212,7 +212,7 @@ class ClientRoutingTest {
         assertTrue(isAnswered());
         assertTrue(effects.stream()
                 .anyMatch(effect -> effect instanceof ClientEffect.Send<String> send
-                        && send.operations().get(0).service() == CoreCommands.TAG));
+                        && send.operations().get(0).service() == CoreRequests.TAG));
     }
 
     @Test

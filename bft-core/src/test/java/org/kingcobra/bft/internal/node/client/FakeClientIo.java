@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.node.client;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.request.SignedReplies.Verified;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Decoded;

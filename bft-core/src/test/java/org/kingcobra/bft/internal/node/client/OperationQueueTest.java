@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.OperationQueue.Asked;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 
 class OperationQueueTest {
     private static final ClientCore.Settings WIDE =

@@ -22,12 +22,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.session.SessionCodec;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.node.client.ClientEffect.SendRead;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 
 /**
  * Which replicas run a query, and what a bad choice costs in virtual time. The measure is a client that sends each query to all replicas,
@@ -65,7 +65,7 @@ class ReadRunnersTest {
 
     private void answer(SendRead<?> read, long afterMicros, ReadMark mark, String result) {
         ReadResponse response = read.query().isPresent()
-                ? ReadResponse.of(mark, ReadResults.encode(Reply.done(result)))
+                ? ReadResponse.of(mark, SessionCodec.encodeRead(Reply.done(result)))
                 : ReadResponse.markOnly(mark);
         arrivals.add(new Arrival(
                 nowMicros + afterMicros, read.replica(), new ReplicaNotice.ReadReply(read.number(), response)));

@@ -10,8 +10,9 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.execution.BatchReplies;
+import org.kingcobra.bft.internal.request.SignedReplies;
+import org.kingcobra.bft.internal.request.SignedReplies.Verified;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
@@ -63,8 +64,8 @@ public final class Replies {
         Digest head = Digest.hasher().add(sequence).digest();
         BatchOutcome execution =
                 new BatchOutcome(sequence, head, answers, BatchOutcome.tree(GENESIS.groupId(), sequence, answers));
-        ByteString attestation = SignedReplies.attestation(GENESIS, replica, execution);
-        return SignedReplies.reply(
+        ByteString attestation = BatchReplies.attestation(GENESIS, replica, execution);
+        return BatchReplies.reply(
                 execution, leaf, attestation, SignedReplies.sign(REPLICAS.get(replica), attestation));
     }
 

@@ -25,12 +25,13 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.log.WriteBarrier;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
@@ -166,7 +167,7 @@ class ChangedReleaseTest {
         List<RequestedOperation> commands = Stream.of(new Open(), new Charge())
                 .map(command -> new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(command)))
                 .toList();
-        RequestedOperation reading = new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(1_000_000));
+        RequestedOperation reading = new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(1_000_000));
         return new BatchExecutor(GENESIS, new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()), List.of(shop))
                 .apply(new DecidedBatch(
                         1,

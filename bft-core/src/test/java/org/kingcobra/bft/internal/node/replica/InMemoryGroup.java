@@ -21,21 +21,21 @@ import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.HandlerObserver;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.request.CoreRequests;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
+import org.kingcobra.bft.internal.request.EnvelopeSigner;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.storage.log.VoteRing;
@@ -501,7 +501,7 @@ final class InMemoryGroup {
         public void rejoin(ByteString command, long operation) {
             rejoins++;
             submit(new EnvelopeSigner(genesis.groupId(), replicas.get(number))
-                    .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command))));
+                    .sign(operation, operation, List.of(new RequestedOperation(CoreRequests.TAG, command))));
         }
     }
 }

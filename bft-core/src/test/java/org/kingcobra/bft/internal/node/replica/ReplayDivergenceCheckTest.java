@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.request.MerkleTree;
 import org.kingcobra.bft.internal.storage.log.WriteBarrier;
 import org.kingcobra.bft.model.Digest;
 

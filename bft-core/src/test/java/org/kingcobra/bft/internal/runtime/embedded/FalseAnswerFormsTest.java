@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.runtime.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -22,7 +22,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.request.SignedReplies;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.Leaf;

@@ -1,6 +1,6 @@
 package org.kingcobra.bft.internal.runtime.embedded;
 
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
@@ -27,7 +27,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.contract.FalseAnswers;
 import org.kingcobra.bft.internal.contract.FaultyAnswers;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;

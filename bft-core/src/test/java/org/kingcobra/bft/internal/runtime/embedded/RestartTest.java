@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.runtime.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package org.kingcobra.bft.internal.runtime.embedded;
 
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.lang.management.GarbageCollectorMXBean;

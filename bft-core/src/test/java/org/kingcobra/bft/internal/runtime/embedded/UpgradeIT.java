@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.Shop.BILLING;
 import static org.kingcobra.bft.internal.execution.Shop.NEW;
 import static org.kingcobra.bft.internal.execution.Shop.OLD;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
 
 import com.google.protobuf.ByteString;

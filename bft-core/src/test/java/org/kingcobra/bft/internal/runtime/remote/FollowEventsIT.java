@@ -48,7 +48,7 @@ import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.events.EventPosition;
 import org.kingcobra.bft.events.EventsUnavailableException;
 import org.kingcobra.bft.events.PositionLostException;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.request.UntypedClient;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.LoopbackGroup;

@@ -16,7 +16,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.runtime.remote.Registry.Denial;
 import org.kingcobra.bft.internal.runtime.remote.Registry.Erase;
 import org.kingcobra.bft.internal.runtime.remote.Registry.EraseQuietly;

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.runtime.remote;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
 

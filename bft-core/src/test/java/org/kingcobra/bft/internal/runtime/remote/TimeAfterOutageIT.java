@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
 

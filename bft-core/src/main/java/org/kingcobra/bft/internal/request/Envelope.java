@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution.envelope;
+package org.kingcobra.bft.internal.request;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -9,7 +9,6 @@ import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.bytes.ByteStrings;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;

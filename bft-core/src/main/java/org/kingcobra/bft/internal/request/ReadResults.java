@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution.session;
+package org.kingcobra.bft.internal.request;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -6,20 +6,20 @@ import java.util.Optional;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.util.wire.OperationResult;
 
-/** Encodes the answers to unordered reads. Equal answers give equal bytes. */
+/** Decodes the results of operations, and the answers to unordered reads. */
 public final class ReadResults {
     private ReadResults() {}
-
-    public static ByteString encode(Reply reply) {
-        return SessionCodec.encode(reply).toByteString();
-    }
 
     /** Empty if the bytes are no answer. */
     public static Optional<Reply> decode(ByteString bytes) {
         try {
-            return Optional.of(SessionCodec.decode(OperationResult.parseFrom(bytes)));
+            return Optional.of(decode(OperationResult.parseFrom(bytes)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    public static Reply decode(OperationResult result) {
+        return new Reply(result.getEffective(), result.getStatus(), result.getResult());
     }
 }

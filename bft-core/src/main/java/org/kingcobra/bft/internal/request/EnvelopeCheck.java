@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution.envelope;
+package org.kingcobra.bft.internal.request;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
@@ -8,8 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.envelope.Envelope.EnvelopeReader;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.request.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;

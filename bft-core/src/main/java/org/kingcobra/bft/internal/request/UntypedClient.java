@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution.untyped;
+package org.kingcobra.bft.internal.request;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -73,7 +73,7 @@ public interface UntypedClient extends Client {
     Reply execute(int service, ByteString payload);
 
     /**
-     * Sends a serialized query asynchronously to {@link StateMachine#read} or {@link Service#read}. The read is
+     * Sends a serialized query asynchronously to {@link StateMachine#read}, or to a service by its tag. The read is
      * linearizable, as {@link #read(ByteString)} describes, and is subject to the same backpressure as a command.
      *
      * @param service the {@linkplain Mount#tag tag} of the target service

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution;
+package org.kingcobra.bft.internal.request;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -6,9 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.receipt.BatchEntry;
-import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
-import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
@@ -16,7 +13,6 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.SignatureCheck;
 
@@ -35,25 +31,6 @@ public final class SignedReplies {
      */
     public record Verified(int replica, long sequence, Digest chainHead, ByteString leaf) {}
 
-    /** A replica's statement about one batch, not yet signed. */
-    public static ByteString attestation(Genesis genesis, int replica, BatchOutcome execution) {
-        return attestation(genesis, genesis.groupId(), replica, execution);
-    }
-
-    /** The same statement for any history of the group. */
-    public static ByteString attestation(Genesis genesis, Digest historyId, int replica, BatchOutcome execution) {
-        return Attestation.newBuilder()
-                .setHistory(encode(genesis.groupId(), historyId))
-                .setGroup(genesis.groupId().bytes())
-                .setReplica(replica)
-                .setSequence(execution.sequence())
-                .setChainHead(execution.chainHead().bytes())
-                .setRoot(execution.tree().root().bytes())
-                .setLeafCount(execution.tree().leafCount())
-                .build()
-                .toByteString();
-    }
-
     /** The COSE signature of an encoded {@code Attestation}. */
     public static ByteString sign(Identity replica, ByteString attestation) {
         try {
@@ -61,19 +38,6 @@ public final class SignedReplies {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("expected an attestation", e);
         }
-    }
-
-    /** One answer of a batch with its path to the signed root. */
-    public static SignedReply reply(BatchOutcome execution, int leaf, ByteString attestation, ByteString signature) {
-        SignedReply.Builder reply = SignedReply.newBuilder()
-                .setAttestation(attestation)
-                .setSignature(signature)
-                .setLeaf(execution.leaves().get(leaf).leaf())
-                .setLeafIndex(leaf)
-                .setRequest(execution.leaves().get(leaf).request())
-                .setAgreedTimeMicros(execution.leaves().get(leaf).agreedTimeMicros());
-        execution.tree().path(leaf).forEach(sibling -> reply.addPath(sibling.bytes()));
-        return reply.build();
     }
 
     /** Signs a leaf as the only one of a batch. This sets the root and the number of leaves in {@code batch}. */
@@ -125,7 +89,7 @@ public final class SignedReplies {
     }
 
     /** The statement about a batch that a member has signed in this reply. The leaf and its path are not checked. */
-    static Optional<Attestation> signedAttestation(
+    public static Optional<Attestation> signedAttestation(
             SignedReply reply, Digest group, Configuration keys, SignatureCheck scheme) {
         return claimedAttestation(reply)
                 .filter(batch -> batch.getGroup().equals(group.bytes()))
@@ -147,7 +111,7 @@ public final class SignedReplies {
      */
     public static OptionalLong batchIn(Digest group, Digest historyId, SignedReply reply) {
         return claimedAttestation(reply)
-                .filter(batch -> isPossible(batch) && batch.getHistory().equals(encode(group, historyId)))
+                .filter(batch -> isPossible(batch) && batch.getHistory().equals(encodeHistory(group, historyId)))
                 .map(batch -> OptionalLong.of(batch.getSequence()))
                 .orElse(OptionalLong.empty());
     }
@@ -156,7 +120,8 @@ public final class SignedReplies {
         return BoundedProtoParser.tryParse(Attestation.getDefaultInstance(), reply.getAttestation());
     }
 
-    private static ByteString encode(Digest group, Digest historyId) {
+    /** The field of an attestation that names the history. It is empty for the first one. */
+    public static ByteString encodeHistory(Digest group, Digest historyId) {
         return historyId.equals(group) ? ByteString.EMPTY : historyId.bytes();
     }
 

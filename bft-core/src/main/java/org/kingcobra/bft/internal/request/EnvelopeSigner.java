@@ -1,12 +1,9 @@
-package org.kingcobra.bft.internal.execution;
+package org.kingcobra.bft.internal.request;
 
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
@@ -55,7 +52,7 @@ public final class EnvelopeSigner {
      * them for good. The result is empty if an operation has no deadline, and would run all the same.
      */
     public Optional<ByteString> signWithdrawal(long firstOperation, long floor, List<RequestedOperation> operations) {
-        return operations.stream().allMatch(CoreCommands::hasDeadline)
+        return operations.stream().allMatch(CoreRequests::hasDeadline)
                 ? Optional.of(until(WITHDRAWN_MICROS).sign(firstOperation, floor, operations))
                 : Optional.empty();
     }
@@ -63,7 +60,7 @@ public final class EnvelopeSigner {
     /** Whether the envelope is a {@link #signWithdrawal withdrawal}, so that it runs no handler. */
     static boolean isWithdrawal(Envelope envelope) {
         return envelope.deadlineMicros() == WITHDRAWN_MICROS
-                && envelope.operations().stream().allMatch(CoreCommands::hasDeadline);
+                && envelope.operations().stream().allMatch(CoreRequests::hasDeadline);
     }
 
     /** Signs operations with consecutive numbers; the bytes are what replicas order. */
@@ -80,7 +77,7 @@ public final class EnvelopeSigner {
                 .setFirstOperation(firstOperation)
                 .setFloor(floor)
                 .setInstance(instance);
-        if (operations.stream().anyMatch(CoreCommands::hasDeadline)) {
+        if (operations.stream().anyMatch(CoreRequests::hasDeadline)) {
             body.setDeadlineMicros(deadlineMicros);
         }
         routing.ifPresent(route -> body.setLeader(route.leader()).setRepliers(route.repliers()));

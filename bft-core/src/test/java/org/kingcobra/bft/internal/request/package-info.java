@@ -1,4 +1,4 @@
 @NullMarked
-package org.kingcobra.bft.internal.execution.receipt;
+package org.kingcobra.bft.internal.request;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution;
+package org.kingcobra.bft.internal.request;
 
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
@@ -7,11 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
@@ -26,7 +21,7 @@ import org.kingcobra.bft.model.SignatureCheck;
  * <p>It is an envelope of one operation. In place of the group's id, it names a digest of that id and the portal's key. So no other
  * sender can use it, and it is not valid by itself.
  *
- * <p>A command has an id in place of an instance. {@link UserCommandIds} remembers it until the deadline, so the command runs at
+ * <p>A command has an id in place of an instance. The group remembers it until the deadline, so the command runs at
  * most once, and a user needs no session. An unordered query cannot be remembered, and has a short deadline instead.
  *
  * @param portal the key that may send it
@@ -35,11 +30,10 @@ public record UserRequest(ClientId portal, Envelope signed) {
     /** The tag of the operation that carries it. */
     public static final int TAG = NamedRequest.TAG - 1;
 
-    static final long QUERY_LIFETIME_MICROS = 30_000_000;
+    /** The time for which a signed query is valid. */
+    public static final long QUERY_LIFETIME_MICROS = 30_000_000;
 
     private static final long QUERY_INSTANCE = 0;
-    private static final long SIGNATURE_STEPS = 8_192;
-    private static final int BYTES_PER_STEP = 16;
 
     /** Signs for one user at one portal. Deadlines count from the agreed time. */
     public record Signer(Digest group, ClientId portal, Identity user, long agreedMicros) {
@@ -76,7 +70,7 @@ public record UserRequest(ClientId portal, Envelope signed) {
                 .toOptional()
                 .map(signed -> new UserRequest(portal, signed))
                 .filter(user ->
-                        user.signed.operations().size() == 1 && user.request().service() != CoreCommands.TAG);
+                        user.signed.operations().size() == 1 && user.request().service() != CoreRequests.TAG);
     }
 
     /** The request within an operation that this process has built, or else that operation. It verifies nothing. */
@@ -101,7 +95,7 @@ public record UserRequest(ClientId portal, Envelope signed) {
     public static RequestedOperation ordered(int service, ByteString query) {
         return service == TAG
                 ? new RequestedOperation(TAG, query)
-                : new RequestedOperation(CoreCommands.TAG, CoreCommands.read(service, query));
+                : new RequestedOperation(CoreRequests.TAG, CoreRequests.read(service, query));
     }
 
     /** Whether a reply may concern only this one delivery. The user's command may then have run before, or may still run. */
@@ -111,20 +105,11 @@ public record UserRequest(ClientId portal, Envelope signed) {
                 || reply.is(CoreStatus.DEADLINE_TOO_DISTANT);
     }
 
-    /** The work of {@link #verify}, which the portal pays for also if the signature is forged. */
-    static long stepsToVerify(RequestedOperation carrier) {
-        return SIGNATURE_STEPS + carrier.payload().size() / BYTES_PER_STEP;
-    }
-
-    static Reply invalid() {
-        return Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED, CoreReason.INVALID_USER_REQUEST.with());
-    }
-
     public OperationId id() {
         return signed.operationId(0);
     }
 
-    RequestedOperation request() {
+    public RequestedOperation request() {
         return signed.operations().get(0);
     }
 
@@ -132,40 +117,12 @@ public record UserRequest(ClientId portal, Envelope signed) {
     public RequestedOperation operation() {
         return isQuery()
                 ? new RequestedOperation(
-                        CoreCommands.TAG,
-                        CoreCommands.read(request().service(), request().payload()))
+                        CoreRequests.TAG,
+                        CoreRequests.read(request().service(), request().payload()))
                 : request();
     }
 
-    boolean isQuery() {
+    public boolean isQuery() {
         return signed.sender().id() == QUERY_INSTANCE;
-    }
-
-    /** The refusal, unless the request may run now. */
-    Optional<Reply> refusal(CoreState state) {
-        ClientId user = signed.client();
-        long nowMicros = state.time.get().nowMicros();
-        if (state.parties.isSuspended(portal)) {
-            return Optional.of(state.permitted.refusalOf(portal));
-        } else if (!state.permitted.permits(user)
-                || state.parties.isSuspended(user)
-                || state.configurations.chain().lastWith(user).isPresent()) {
-            return Optional.of(state.permitted.refusalOf(user));
-        } else if (isQuery()) {
-            return signed.refusalAt(nowMicros, QUERY_LIFETIME_MICROS);
-        }
-        // A correct portal sends each signature once. So a spent id was displaced, and the portal asks the user to sign
-        // again.
-        return signed.refusalAt(nowMicros)
-                .or(() -> state.userCommands.isSpent(signed)
-                        ? Optional.of(Envelope.untimely(CoreStatus.DEADLINE_EXCEEDED, nowMicros))
-                        : Optional.empty());
-    }
-
-    /** Records that a command has its final reply, which the portal's session keeps. */
-    void spendId(CoreState state) {
-        if (!isQuery()) {
-            state.userCommands.add(signed, state.time.get().nowMicros());
-        }
     }
 }

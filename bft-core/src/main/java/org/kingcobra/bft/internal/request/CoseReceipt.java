@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution.receipt;
+package org.kingcobra.bft.internal.request;
 
 import static com.google.common.base.Preconditions.checkArgument;
 

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution.untyped;
+package org.kingcobra.bft.internal.request;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Mount;

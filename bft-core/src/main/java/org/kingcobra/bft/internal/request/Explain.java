@@ -1,6 +1,6 @@
-package org.kingcobra.bft.internal.execution.typed;
+package org.kingcobra.bft.internal.request;
 
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.util.Objects;
@@ -11,7 +11,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
