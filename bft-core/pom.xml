@@ -10,7 +10,7 @@
     </parent>
     <artifactId>bft-core</artifactId>
     <name>KingCobra :: bft-core</name>
-    <description>The replica, its storage and network, typed services, identities and the client.</description>
+    <description>The replica and its network, typed services, identities and the client.</description>
 
     <properties>
         <module.name>org.kingcobra.bft</module.name>
@@ -22,6 +22,18 @@
         <dependency>
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-protocol</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>bft-codec</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>bft-storage</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>bft-determinism</artifactId>
         </dependency>
         <dependency>
             <groupId>com.google.protobuf</groupId>
@@ -42,18 +54,6 @@
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.ow2.asm</groupId>
-            <artifactId>asm</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.ow2.asm</groupId>
-            <artifactId>asm-tree</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.ow2.asm</groupId>
-            <artifactId>asm-analysis</artifactId>
         </dependency>
         <dependency>
             <groupId>org.snakeyaml</groupId>

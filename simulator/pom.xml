@@ -127,6 +127,7 @@
                             </excludedTestClasses>
                             <additionalClasspathElements>
                                 <additionalClasspathElement>${maven.multiModuleProjectDirectory}/bft-core/protocol/target/test-classes</additionalClasspathElement>
+                                <additionalClasspathElement>${maven.multiModuleProjectDirectory}/bft-core/storage/target/test-classes</additionalClasspathElement>
                                 <additionalClasspathElement>${maven.multiModuleProjectDirectory}/bft-core/target/test-classes</additionalClasspathElement>
                             </additionalClasspathElements>
                             <threads>${mutation.threads}</threads>

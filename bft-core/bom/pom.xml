@@ -27,6 +27,21 @@
             </dependency>
             <dependency>
                 <groupId>org.kingcobra</groupId>
+                <artifactId>bft-codec</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
+                <artifactId>bft-storage</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
+                <artifactId>bft-determinism</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
                 <artifactId>bft-core</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -58,6 +58,7 @@
                                 <testInclude>org/kingcobra/testing/GroupReport.java</testInclude>
                                 <testInclude>org/kingcobra/testing/SecondTier.java</testInclude>
                                 <testInclude>org/kingcobra/testing/ShareOfTries.java</testInclude>
+                                <testInclude>org/kingcobra/testing/TestKeys.java</testInclude>
                             </testIncludes>
                         </configuration>
                     </execution>

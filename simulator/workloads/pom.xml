@@ -49,6 +49,14 @@
                 <targetPath>planted/sources</targetPath>
             </resource>
             <resource>
+                <directory>../../bft-core/codec/src/main/java</directory>
+                <targetPath>planted/sources</targetPath>
+            </resource>
+            <resource>
+                <directory>../../bft-core/storage/src/main/java</directory>
+                <targetPath>planted/sources</targetPath>
+            </resource>
+            <resource>
                 <directory>../../bft-core/src/main/java</directory>
                 <targetPath>planted/sources</targetPath>
                 <includes>

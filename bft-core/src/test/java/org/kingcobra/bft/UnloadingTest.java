@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.util.CodecCompiler;
+import org.kingcobra.bft.internal.schema.CodecCompiler;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** Application servers and planted bugs load the library many times in one process. */

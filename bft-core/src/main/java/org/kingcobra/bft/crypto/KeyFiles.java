@@ -45,8 +45,8 @@ import org.bouncycastle.pkcs.PKCS12SafeBagBuilder;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.bc.BcPKCS12MacCalculatorBuilder;
 import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
-import org.kingcobra.bft.internal.util.Lazy;
-import org.kingcobra.bft.internal.util.OwnerOnly;
+import org.kingcobra.bft.internal.schema.Lazy;
+import org.kingcobra.bft.internal.storage.OwnerOnly;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

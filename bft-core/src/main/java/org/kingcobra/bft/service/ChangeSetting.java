@@ -14,7 +14,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.internal.util.text.DurationText;
+import org.kingcobra.bft.internal.util.DurationText;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.execution.typed.ConfiguredFactory;
 import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.execution.typed.MountChecks;
@@ -194,7 +194,7 @@ public final class Services {
      *     each call's file and line, and a replacement
      */
     public static void checkDeterminism(List<Mount> mounts) {
-        mounts.forEach(DeterminismCheck::run);
+        mounts.forEach(CheckedMounts::run);
     }
 
     /**

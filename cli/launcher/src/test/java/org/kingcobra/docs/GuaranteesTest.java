@@ -53,6 +53,8 @@ class GuaranteesTest {
         List<Path> sources = new ArrayList<>();
         for (String module : List.of(
                 "bft-core/protocol",
+                "bft-core/codec",
+                "bft-core/storage",
                 "bft-core",
                 "mac-state",
                 "simulator",

@@ -17,7 +17,15 @@ import org.junit.jupiter.api.Test;
 class TroubleshootingTest {
     private static final Path ROOT = Path.of("../..");
     private static final List<String> MODULES = List.of(
-            "bft-core/protocol", "bft-core", "bft-core/http", "bft-core/spring-boot", "simulator", "cli/server");
+            "bft-core/protocol",
+            "bft-core/codec",
+            "bft-core/storage",
+            "bft-core/determinism",
+            "bft-core",
+            "bft-core/http",
+            "bft-core/spring-boot",
+            "simulator",
+            "cli/server");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
 
     @Test

@@ -26,7 +26,7 @@ import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.execution.untyped.CheckedFactory;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
@@ -136,7 +136,7 @@ class CapturedValuesTest {
     }
 
     static Map<String, Long> argumentsOf(Mount mount) {
-        return CheckedFactory.of(DeterminismCheck.beforeStart(List.of(mount), /* isAlone= */ true)
+        return CheckedFactory.of(CheckedMounts.beforeStart(List.of(mount), /* isAlone= */ true)
                         .getFirst())
                 .orElseThrow()
                 .arguments();

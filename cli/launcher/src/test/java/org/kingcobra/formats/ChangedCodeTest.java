@@ -22,8 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.execution.determinism.ReleaseHistory;
+import org.kingcobra.codec.SourceCompiler;
 
 /** Which edits of an application count as changed service code. */
 @Tag("full")
@@ -100,7 +101,7 @@ class ChangedCodeTest {
         try (URLClassLoader loader = new URLClassLoader(jars, getClass().getClassLoader())) {
             Mount mount = (Mount)
                     ((Supplier<?>) loader.loadClass("bank.App").getConstructor().newInstance()).get();
-            DeterminismCheck.run(mount);
+            CheckedMounts.run(mount);
             return mount;
         }
     }
@@ -225,7 +226,7 @@ class ChangedCodeTest {
                             GroupStartException.class, () -> history.afterStart(0, List.of(edited)), edit::toString)
                     .toString();
             assertTrue(message.contains("changed in " + edit.get(2) + ", but"), message);
-            assertNotEquals(ID, DeterminismCheck.codeOf(edited).id());
+            assertNotEquals(ID, CheckedMounts.codeOf(edited).id());
         }
     }
 
@@ -241,7 +242,7 @@ class ChangedCodeTest {
     void otherEditsKeepTheIdThatReplicasHaveStored(String old, String edited, String debug) throws Exception {
         assertEquals(
                 ID,
-                DeterminismCheck.codeOf(release(old, edited, debug)).id(),
+                CheckedMounts.codeOf(release(old, edited, debug)).id(),
                 "if all rows have a new id, raise ServiceCode.ALGORITHM");
     }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -31,6 +30,7 @@ import org.kingcobra.bft.internal.request.EnvelopeSigner;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.request.SignedReplies;
+import org.kingcobra.bft.internal.storage.log.LogMode;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
@@ -181,7 +181,7 @@ final class FormatSamples {
     static TestStorage folder() {
         TestStorage storage = new TestStorage();
         ReplicaLog log = ReplicaLog.open(storage, LOG).log();
-        log.beginIncarnation(Digest.of(TEXT).bytes(), Durability.DURABLE);
+        log.beginIncarnation(Digest.of(TEXT).bytes(), LogMode.DURABLE);
         records().forEach(log::append);
         log.append(new LogRecord.Decided(DECISION, Optional.empty()));
         log.checkpoint(new RecoveryResult.Snapshot(CHECKPOINT, new StateImage(TEXT, List.of(Page.of(ENVELOPE)))));

@@ -57,6 +57,8 @@ import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.client.FuzzedGateway;
+import org.kingcobra.codec.BothPaths;
+import org.kingcobra.codec.Bulk;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.ContractEvidence;
 import org.kingcobra.fusion.service.EquivocationProof;
@@ -195,9 +197,9 @@ public enum FuzzTarget {
     }
 
     private static Optional<?> record(ByteString bytes, int version) {
-        RecordCodec<RecordCodecTest.Bulk> codec = RecordCodec.of(RecordCodecTest.Bulk.class);
+        RecordCodec<Bulk> codec = RecordCodec.of(Bulk.class);
         new BothPaths<>(codec).readAlike(bytes, version);
-        Optional<RecordCodecTest.Bulk> value = RecordCodecProperties.accepted(codec, bytes, version);
+        Optional<Bulk> value = BothPaths.accepted(codec, bytes, version);
         assertEquals(bytes, value.map(codec::encode).orElse(bytes));
         return value;
     }

@@ -94,7 +94,8 @@ class GoldenFormatsTest {
             for (Path file : list(module.resolve("src/main/protobuf"))) {
                 add(
                         "schema " + file.getFileName(),
-                        ByteString.copyFromUtf8(Files.readString(file).replaceAll("//.*|option java_package.*|\\s", "")));
+                        ByteString.copyFromUtf8(
+                                Files.readString(file).replaceAll("//.*|option java_package.*|\\s", "")));
             }
         }
     }

@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.archive.history.CertifiedHistory;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.model.Digest;
 
 /**

@@ -48,6 +48,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.codec.SourceCompiler;
 
 /**
  * A user's platform chooses the versions of some libraries, so the replicas of one group may differ in them. This module has the

@@ -1,7 +1,7 @@
 package org.kingcobra.formats;
 
 import java.io.IOException;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.testing.PublishedRelease;
 
 /** The kept history and the golden hashes of a published release number are final, because such builds may be mixed. */

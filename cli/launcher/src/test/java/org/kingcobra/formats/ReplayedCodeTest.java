@@ -25,7 +25,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.admin.Backups;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.runtime.remote.LostGroup;
 
 /** A state machine has charged a fee of 1 before a crash. Its answers do not show the fee, so a replay cannot see another one. */
@@ -125,7 +125,7 @@ class ReplayedCodeTest {
 
         Backups.recoverWithDifferentResults(old, 1, in("new"), OTHER_CODE);
         assertEquals("2", total("new", OTHER_CODE));
-        String id = DeterminismCheck.codeOf(OTHER_CODE).id();
+        String id = CheckedMounts.codeOf(OTHER_CODE).id();
         for (Mount fitting : List.of(FIRST, OTHER_CODE.withVersions(1, 2), OTHER_CODE.withIdenticalBehavior(id))) {
             LostGroup lost = new LostGroup(List.of(old), Optional.empty(), List.of(fitting));
             assertEquals(List.of(), lost.requireSameResults(false).rehearse().warnings());

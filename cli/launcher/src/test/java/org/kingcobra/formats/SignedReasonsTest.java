@@ -49,8 +49,15 @@ class SignedReasonsTest {
 
     @BeforeAll
     static void readSources() throws IOException {
-        for (String module :
-                List.of("bft-core/protocol", "bft-core", "mac-state", "arbiter-voting", "brooks-iyengar")) {
+        for (String module : List.of(
+                "bft-core/protocol",
+                "bft-core/codec",
+                "bft-core/storage",
+                "bft-core/determinism",
+                "bft-core",
+                "mac-state",
+                "arbiter-voting",
+                "brooks-iyengar")) {
             try (Stream<Path> files = Files.walk(Path.of("../..", module, "src", "main", "java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     SOURCES.put(file, Files.readString(file));

@@ -43,7 +43,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.formats.SourceCompiler;
+import org.kingcobra.codec.SourceCompiler;
 import org.kingcobra.server.KingCobra;
 import org.kingcobra.shop.Inventory.Confirm;
 import org.kingcobra.shop.Inventory.Hold;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.testing.Programs;
 
 /** Simulates the release after this one, by compiling patched copies of some sources. Each patch breaks a replay or a restore. */
@@ -58,7 +58,7 @@ final class NextRelease {
 
     static ReleaseJvm build(Path folder) throws IOException {
         NextRelease next = new NextRelease();
-        next.patch("util/Release.java", "int NUMBER = \\d+;", "int NUMBER = " + NUMBER + ";");
+        next.patch("storage/Release.java", "int NUMBER = \\d+;", "int NUMBER = " + NUMBER + ";");
         next.patch(
                 "mac/PaymentCommands.java",
                 "Payment pay\\(Debit debit.*",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.testing.PublishedRelease;
 import org.kingcobra.testing.PublishedRelease.BrokenExample;

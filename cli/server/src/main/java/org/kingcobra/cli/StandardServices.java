@@ -26,7 +26,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitPage;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.util.text.DurationText;
+import org.kingcobra.bft.internal.util.DurationText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.service.Services;

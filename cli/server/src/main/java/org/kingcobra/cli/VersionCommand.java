@@ -6,7 +6,7 @@ import com.google.common.base.Joiner;
 import java.util.List;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;

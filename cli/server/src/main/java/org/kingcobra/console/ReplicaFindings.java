@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.EvidenceClass;

@@ -34,7 +34,8 @@ import org.kingcobra.testing.Programs;
 class ArchiveIT {
     /** Each library runs on every server, so a new one needs a decision. A new version does not. */
     private static final List<String> LIBRARIES = Splitter.onPattern("\\s").splitToList("""
-            arbiter-voting bft-core bft-http bft-protocol brooks-iyengar cli-server mac-state
+            arbiter-voting bft-codec bft-core bft-determinism bft-http bft-protocol bft-storage
+            brooks-iyengar cli-server mac-state
             AmazonCorrettoCryptoProvider bcpkix-jdk18on bcprov-jdk18on bcutil-jdk18on
             asm asm-analysis asm-tree
             apiguardian-api failureaccess guava jackson-core jackson-jr-objects picocli protobuf-java snakeyaml-engine

@@ -8,7 +8,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.verify.OfflineVerifier;
@@ -26,8 +26,7 @@ record ReplicaAct(int tampered, ReplicaGroup group, Client customer) {
         // The check for changed code prevents accidents, and an attacker simply makes a false declaration.
         all.add(
                 isTampered
-                        ? shop.withIdenticalBehavior(
-                                DeterminismCheck.codeOf(shop).id())
+                        ? shop.withIdenticalBehavior(CheckedMounts.codeOf(shop).id())
                         : shop);
         return all.toArray(Mount[]::new);
     }

@@ -24,7 +24,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.request.RequestedOperation;
-import org.kingcobra.bft.internal.util.Lazy;
+import org.kingcobra.bft.internal.schema.Lazy;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.execution.untyped.CheckedFactory;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
@@ -93,7 +93,7 @@ class DeterminismCheckTest {
                                     .isClean())
                     ? "nothing"
                     : "the simulator";
-            Mount checked = DeterminismCheck.beforeStart(List.of(Services.mount(factory(loader))), /* isAlone= */ true)
+            Mount checked = CheckedMounts.beforeStart(List.of(Services.mount(factory(loader))), /* isAlone= */ true)
                     .getFirst();
             if (row.startsWith("argument")
                     && !CheckedFactory.of(checked).orElseThrow().arguments().isEmpty()) {

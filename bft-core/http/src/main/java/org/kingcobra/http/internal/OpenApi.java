@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.util.text.TextType;
+import org.kingcobra.bft.internal.schema.TextType;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;

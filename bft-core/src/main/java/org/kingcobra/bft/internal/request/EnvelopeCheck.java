@@ -106,11 +106,11 @@ public final class EnvelopeCheck implements EnvelopeReader {
     }
 
     /** Parses an envelope that was verified earlier, without checking its signature. */
-    Optional<Envelope> parse(ByteString bytes, Digest digest) {
+    public Optional<Envelope> parse(ByteString bytes, Digest digest) {
         return form(bytes, digest).toOptional().map(Form::envelope);
     }
 
-    boolean isWithinSize(ByteString bytes) {
+    public boolean isWithinSize(ByteString bytes) {
         return bytes.size() <= bytesMax;
     }
 

@@ -58,7 +58,7 @@ public final class EnvelopeSigner {
     }
 
     /** Whether the envelope is a {@link #signWithdrawal withdrawal}, so that it runs no handler. */
-    static boolean isWithdrawal(Envelope envelope) {
+    public static boolean isWithdrawal(Envelope envelope) {
         return envelope.deadlineMicros() == WITHDRAWN_MICROS
                 && envelope.operations().stream().allMatch(CoreRequests::hasDeadline);
     }

@@ -14,7 +14,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.util.text.TypeCheck;
+import org.kingcobra.bft.internal.schema.TypeCheck;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;

@@ -319,7 +319,8 @@ class GroupClientAnswersTest {
     }
 
     private void read(int replica, long executed, String result) {
-        ReadResponse response = ReadResponse.of(new ReadMark(0, 5, executed), SessionCodec.encodeRead(Reply.done(result)));
+        ReadResponse response =
+                ReadResponse.of(new ReadMark(0, 5, executed), SessionCodec.encodeRead(Reply.done(result)));
         client.notice(replica, new ReplicaNotice.ReadReply(group.reads.getLast().number(), response));
     }
 

@@ -13,7 +13,7 @@ import org.kingcobra.bench.load.LoadGenerator;
 import org.kingcobra.bench.load.internal.RateSweep;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.util.text.DurationText;
+import org.kingcobra.bft.internal.util.DurationText;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.group.GroupFileOptions;

@@ -16,7 +16,7 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.ApiSchema;
-import org.kingcobra.formats.GeneratedType;
+import org.kingcobra.codec.GeneratedType;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.http.internal.JsonEncoder;
 

@@ -6,7 +6,7 @@ import com.google.common.math.LongMath;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.kingcobra.bft.internal.util.text.DurationText;
+import org.kingcobra.bft.internal.util.DurationText;
 
 /** Reads the limits of a retention. Each needs a unit, because a misread number would delete data. */
 final class RetentionLimitParser {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.execution.governance.JavaRelease;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.service.ChangeSetting;
 
 /**

@@ -20,7 +20,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.execution.determinism.ReleaseHistory;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
@@ -61,7 +61,7 @@ class RollingReleaseTest {
     Path folder;
 
     private static String idOf(Mount release) {
-        return DeterminismCheck.codeOf(release).id();
+        return CheckedMounts.codeOf(release).id();
     }
 
     private static ReleaseHistory startInTurn(Mount... releases) {

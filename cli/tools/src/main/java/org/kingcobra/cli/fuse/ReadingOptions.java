@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.util.text.DurationText;
+import org.kingcobra.bft.internal.util.DurationText;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.RoundBuffer.Repeated;

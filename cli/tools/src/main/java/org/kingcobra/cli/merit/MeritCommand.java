@@ -23,7 +23,7 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.util.text.DurationText;
+import org.kingcobra.bft.internal.util.DurationText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;

@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.Manifest;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
-import org.kingcobra.bft.internal.util.wire.StateSummary;
+import org.kingcobra.bft.internal.storage.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.byzantine.BatchSubstitution.Forgery;
 import org.kingcobra.sim.internal.byzantine.BehaviorContext.Recent;

@@ -2,7 +2,7 @@ package org.kingcobra.sim.internal.model;
 
 import java.util.List;
 import java.util.function.LongFunction;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.ServiceProto;
 
 /**

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.util.wire.SettingChangeProto;
 import org.kingcobra.bft.membership.Configuration;

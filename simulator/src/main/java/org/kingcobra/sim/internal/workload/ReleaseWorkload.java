@@ -13,7 +13,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Service;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;

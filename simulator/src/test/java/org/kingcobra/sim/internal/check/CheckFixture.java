@@ -91,8 +91,7 @@ final class CheckFixture {
                             .toOptional()
                             .filter(signed -> signed.replica() == replica)
                             .isPresent(),
-                    evidence ->
-                            EvidenceCheck.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys)),
+                    evidence -> EvidenceCheck.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys)),
                     () -> membership),
             Set.of(1),
             counted(),

@@ -17,7 +17,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.archive.backup.LogOwner;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -27,6 +26,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.storage.log.LogMode;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.ReplicaFault;
@@ -175,7 +175,7 @@ class ForkAuditTest {
                         new ReplicaLog.LogSettings(
                                 new LogOwner(group, replicaId, group).encode(), 1, RunContext.SEGMENT_BYTES))
                 .log();
-        log.beginIncarnation(ByteString.EMPTY, Durability.DURABLE);
+        log.beginIncarnation(ByteString.EMPTY, LogMode.DURABLE);
         ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), List.of()));
         List<Vote> stopData = forged(run, replicaId, SignedKind.STOP_DATA, new Slot(0, 9, 0), Digest.of(body));
         log.append(new LogRecord.Entered(new Message.Sync(

@@ -29,7 +29,7 @@ import org.kingcobra.bft.internal.archive.history.HistoryException;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.internal.util.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.util.wire.HistoryEntryProto;

@@ -14,7 +14,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.request.NamedRequest;
-import org.kingcobra.bft.internal.util.text.DurationText;
+import org.kingcobra.bft.internal.util.DurationText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;

@@ -8,7 +8,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
-import org.kingcobra.bft.internal.util.Lazy;
+import org.kingcobra.bft.internal.schema.Lazy;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;

@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.testing.TestKeys;
 
 /** When a leader on a local network proposes. */
 class BatchPacingTest {

@@ -23,6 +23,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.testing.TestKeys;
 
 /** Envelopes that a leader passes over, while it serves others. An envelope's first character names its client. */
 class ForwardingTest {

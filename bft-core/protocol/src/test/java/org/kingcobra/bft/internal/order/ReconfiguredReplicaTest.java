@@ -28,6 +28,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.TestKeys;
 
 /** Replica 1 in configuration 1, which begins at sequence 3, or just before it. */
 class ReconfiguredReplicaTest {

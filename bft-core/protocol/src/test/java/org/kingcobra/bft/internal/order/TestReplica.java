@@ -20,6 +20,7 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.TestKeys;
 
 /** One replica of four, with the keys of all. The test supplies the messages of the others. */
 final class TestReplica {

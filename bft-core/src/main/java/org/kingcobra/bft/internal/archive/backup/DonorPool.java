@@ -26,9 +26,9 @@ import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskChunk;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskManifest;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.FoundChunk;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.FoundManifest;
+import org.kingcobra.bft.internal.storage.wire.StateSummary;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
-import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
 
 /**

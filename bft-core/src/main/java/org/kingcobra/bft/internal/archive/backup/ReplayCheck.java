@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.archive.backup;
 
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.governance.Platform;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 
 /**
  * Keeps one replay of stored batches on the releases of KingCobra and Java that the group has run them on.

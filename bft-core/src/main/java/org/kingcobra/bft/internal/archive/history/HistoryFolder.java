@@ -16,7 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.util.OwnerOnly;
+import org.kingcobra.bft.internal.storage.OwnerOnly;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Usage;
 

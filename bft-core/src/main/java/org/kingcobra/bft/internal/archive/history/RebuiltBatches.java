@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.message.Batch;
-import org.kingcobra.bft.internal.util.OwnerOnly;
+import org.kingcobra.bft.internal.storage.OwnerOnly;
 import org.kingcobra.bft.model.Digest;
 
 /**

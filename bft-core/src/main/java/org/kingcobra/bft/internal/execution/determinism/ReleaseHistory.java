@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.determinism.ServiceCode;
 
 /**
  * The releases that one replica has run. It keeps that replica from starting changed code under an unchanged version.
@@ -33,7 +34,7 @@ public record ReleaseHistory(List<ServiceCode> releases) {
         List<ServiceCode> next = new ArrayList<>(releases);
         List<String> refusals = new ArrayList<>();
         for (Mount mount : mounts) {
-            ServiceCode code = DeterminismCheck.codeOf(mount);
+            ServiceCode code = CheckedMounts.codeOf(mount);
             List<ServiceCode> earlier = releases.stream()
                     .filter(each -> each.service().equals(code.service()))
                     .toList();

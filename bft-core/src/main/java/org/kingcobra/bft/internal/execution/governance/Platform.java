@@ -1,6 +1,6 @@
 package org.kingcobra.bft.internal.execution.governance;
 
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 
 /**
  * The two releases on which the results of a batch depend.

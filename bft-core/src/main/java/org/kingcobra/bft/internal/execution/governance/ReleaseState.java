@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.storage.state.StateImage;
-import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.MalformedStateException;
 
 /**

@@ -1,9 +1,9 @@
 package org.kingcobra.bft.internal.execution.governance;
 
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
-import org.kingcobra.bft.internal.util.Release;
 
 /**
  * The group's release of KingCobra, as replicated state.

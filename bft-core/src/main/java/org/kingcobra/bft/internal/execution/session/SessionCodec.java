@@ -158,7 +158,9 @@ public final class SessionCodec {
         run.executedAt(encoded.getSequence());
         Reply first = ReadResults.decode(encoded.getResults(0));
         for (int i = 0; i < count; i++) {
-            run.add(encoded.getFingerprints(i), encoded.getResultsCount() == 1 ? first : ReadResults.decode(encoded.getResults(i)));
+            run.add(
+                    encoded.getFingerprints(i),
+                    encoded.getResultsCount() == 1 ? first : ReadResults.decode(encoded.getResults(i)));
         }
         return run;
     }

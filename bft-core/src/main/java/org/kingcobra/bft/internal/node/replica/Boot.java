@@ -1,8 +1,11 @@
 package org.kingcobra.bft.internal.node.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupStartException;
@@ -15,6 +18,8 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
+import org.kingcobra.bft.internal.storage.log.LaterLogException;
+import org.kingcobra.bft.internal.storage.log.LogMode;
 import org.kingcobra.bft.internal.storage.log.LogSalvage;
 import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
@@ -54,7 +59,7 @@ public record Boot(
      */
     public static Optional<Boot> from(
             Storage storage, LogSettings settings, Durability durability, ReplicaConfig config, Digest nonce) {
-        ReplicaLog.Unopened found = ReplicaLog.read(storage, settings);
+        ReplicaLog.Unopened found = unlessLater(() -> ReplicaLog.read(storage, settings));
         Optional<String> distrust = reasonForAmnesia(storage, found.recovered(), durability);
         Optional<Restored> restored = found.recovered()
                 .snapshot()
@@ -75,7 +80,7 @@ public record Boot(
                 .map(file -> "has deleted the damaged file " + file + ", and replays its log from an older state")
                 .toList();
         ReplicaLog.Opened opened = found.open();
-        return switch (FirstBoot.start(storage, opened, durability)) {
+        return switch (FirstBoot.start(storage, opened, modeOf(durability))) {
             case REFUSED -> Optional.empty();
             case FIRST_INCARNATION -> Optional.of(begin(opened.log(), durability, config, Digest.ZERO, List.of()));
             case CONTINUED -> Optional.of(resume(opened, restored, durability, config, repairs));
@@ -108,7 +113,7 @@ public record Boot(
         storage.delete(FirstBoot.TOKEN); // It is still here if no files were moved.
         ReplicaLog log = ReplicaLog.open(storage, settings).log();
         boolean isWritten = durability == Durability.MEMORY
-                || log.beginIncarnation(amnesia.nonce().bytes(), durability) == Storage.Outcome.WRITTEN;
+                || log.beginIncarnation(amnesia.nonce().bytes(), modeOf(durability)) == Storage.Outcome.WRITTEN;
         return isWritten ? Optional.of(begin(log, durability, config, amnesia.nonce(), repairs)) : Optional.empty();
     }
 
@@ -117,11 +122,11 @@ public record Boot(
      * file.
      */
     public static Optional<String> reasonForAmnesia(Storage storage, ByteString owner, Durability durability) {
-        return reasonForAmnesia(storage, ReplicaLog.inspect(storage, owner), durability);
+        return reasonForAmnesia(storage, unlessLater(() -> ReplicaLog.inspect(storage, owner)), durability);
     }
 
     private static Optional<String> reasonForAmnesia(Storage storage, RecoveryResult found, Durability durability) {
-        if (FirstBoot.decide(storage, found, durability) != FirstBoot.Start.AMNESIAC) {
+        if (FirstBoot.decide(storage, found, modeOf(durability)) != FirstBoot.Start.AMNESIAC) {
             return isCovered(found.cut(), found.snapshot().map(RecoveryResult.Snapshot::checkpoint))
                     ? Optional.empty()
                     : Optional.of("its snapshot is lost");
@@ -132,6 +137,22 @@ public record Boot(
                     case DAMAGED -> found.reason();
                     case NOTHING, TORN_TAIL -> "it has crashed in mode ASYNC, whose log may lack the last votes";
                 });
+    }
+
+    private static <T> T unlessLater(Supplier<T> reading) {
+        try {
+            return reading.get();
+        } catch (LaterLogException e) {
+            throw new GroupStartException(requireNonNull(e.getMessage()), e);
+        }
+    }
+
+    private static LogMode modeOf(Durability durability) {
+        return switch (durability) {
+            case DURABLE -> LogMode.DURABLE;
+            case ASYNC -> LogMode.ASYNC;
+            case MEMORY -> LogMode.MEMORY;
+        };
     }
 
     private static boolean isCovered(Cut cut, Optional<Certificate> snapshot) {
@@ -166,7 +187,7 @@ public record Boot(
                         nonce),
                 config.newExecutor().get(),
                 durability == Durability.MEMORY ? Optional.empty() : Optional.of(log),
-                new WriteBarrier(log, durability),
+                new WriteBarrier(log, modeOf(durability)),
                 Optional.empty(),
                 repairs);
     }
@@ -184,7 +205,7 @@ public record Boot(
                 .filter(incarnation -> !incarnation.equals(FirstBoot.FIRST_INCARNATION))
                 .map(Digest::new)
                 .orElse(Digest.ZERO);
-        WriteBarrier barrier = new WriteBarrier(opened.log(), durability);
+        WriteBarrier barrier = new WriteBarrier(opened.log(), modeOf(durability));
         Optional<Snapshot> snapshot = restored.map(Restored::snapshot);
 
         BatchExecutor started = restored.map(Restored::executor).orElseGet(config.newExecutor());

@@ -63,8 +63,8 @@ final class FaultReporter {
                 && validation.isWithinSize(command.concat(ENVELOPE_OVERHEAD))) {
             accusations.putIfAbsent(evidence.accused(), command);
         } else {
-            ReplicaFault fault = EvidenceCheck.faultOf(
-                    evidence, encoded, order.membership().chain());
+            ReplicaFault fault =
+                    EvidenceCheck.faultOf(evidence, encoded, order.membership().chain());
             io.warn("cannot accuse " + fault.accused().name() + ", because the proof has " + command.size()
                     + " bytes. Check it with client.faults(), and run 'kingcobra govern replace'");
         }

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.node.replica;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.governance.Platform;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 
 /**
  * Keeps a replica from executing a batch or a query on another release of KingCobra or of Java than the group's.

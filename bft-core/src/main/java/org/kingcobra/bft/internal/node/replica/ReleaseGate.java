@@ -11,12 +11,12 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.execution.governance.Platform;
 import org.kingcobra.bft.internal.execution.governance.ReleaseState;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.storage.log.LogSalvage;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
-import org.kingcobra.bft.internal.util.Release;
 import org.kingcobra.bft.model.MalformedStateException;
 
 /**

@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.message.EnvelopeHeader;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.request.SignedReplies;
-import org.kingcobra.bft.internal.util.Lazy;
+import org.kingcobra.bft.internal.schema.Lazy;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;

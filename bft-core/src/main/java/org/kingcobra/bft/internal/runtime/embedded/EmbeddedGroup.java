@@ -22,7 +22,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.execution.determinism.ReleaseHistory;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
@@ -150,7 +150,7 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
 
     @Override
     public void restart(int replica, Mount... mounts) {
-        List<Mount> checked = DeterminismCheck.beforeStart(List.of(mounts), /* isAlone= */ false);
+        List<Mount> checked = CheckedMounts.beforeStart(List.of(mounts), /* isAlone= */ false);
         launchAndLink(replica, () -> {
             ReleaseHistory next = releases.getOrDefault(replica, ReleaseHistory.EMPTY.afterStart(replica, firstMounts))
                     .afterStart(replica, checked);

@@ -18,7 +18,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.execution.typed.ConfiguredFactory;
 import org.kingcobra.bft.internal.execution.typed.MountChecks;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
@@ -40,7 +40,7 @@ public final class GroupLauncher implements Replicas.Launcher {
     /** Starts a group whose messages pass through a wrapper of its links. The simulator injects faults there. */
     public static ReplicaGroup embedded(int n, GroupOptions options, UnaryOperator<Links> wrapper, Mount... mounts) {
         checkSettings(List.of(mounts));
-        List<Mount> checked = DeterminismCheck.beforeStart(List.of(mounts), /* isAlone= */ false);
+        List<Mount> checked = CheckedMounts.beforeStart(List.of(mounts), /* isAlone= */ false);
         List<Identity> identities = identities(new GroupSize(n).n() + options.standbys(), options);
         List<ClientId> keys = identities.stream().map(Identity::id).toList();
         Genesis genesis =

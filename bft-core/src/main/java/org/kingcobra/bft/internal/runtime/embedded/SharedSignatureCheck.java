@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.util.Lazy;
+import org.kingcobra.bft.internal.schema.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.SignatureCheck;

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.runtime.net;
 
 import java.util.Optional;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHello;
 import org.kingcobra.bft.internal.util.wire.LinkHelloOrBuilder;

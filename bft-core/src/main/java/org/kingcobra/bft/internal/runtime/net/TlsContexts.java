@@ -16,7 +16,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.internal.util.Lazy;
+import org.kingcobra.bft.internal.schema.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;

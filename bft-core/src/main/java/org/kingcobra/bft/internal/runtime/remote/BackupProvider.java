@@ -37,7 +37,7 @@ import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.runtime.embedded.EmbeddedGroup;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;

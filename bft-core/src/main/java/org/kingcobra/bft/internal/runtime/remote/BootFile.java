@@ -12,13 +12,13 @@ import org.kingcobra.bft.internal.archive.backup.LogOwner;
 import org.kingcobra.bft.internal.node.replica.BootRecords;
 import org.kingcobra.bft.internal.node.replica.Startup;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.internal.storage.FolderLock;
+import org.kingcobra.bft.internal.storage.OwnerOnly;
 import org.kingcobra.bft.internal.storage.log.FileStorage;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.storage.log.LogSalvage;
 import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
 import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
-import org.kingcobra.bft.internal.util.FolderLock;
-import org.kingcobra.bft.internal.util.OwnerOnly;
 import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.model.Digest;
 

@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.request.SpentEnvelope;
 import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
 import org.kingcobra.bft.internal.runtime.net.Connection;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkBusy;

@@ -23,7 +23,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
 import org.kingcobra.bft.internal.execution.typed.MountChecks;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
@@ -113,7 +113,7 @@ public final class NetworkLauncher implements Replicas.Networking {
             GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         requireNetty();
         MountChecks.checkSettings(mounts, config.services());
-        List<Mount> checked = DeterminismCheck.beforeStart(mounts, /* isAlone= */ true);
+        List<Mount> checked = CheckedMounts.beforeStart(mounts, /* isAlone= */ true);
         return NetworkReplica.join(config, id, options, checked, wrapper);
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
-import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.io.Resources;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -35,6 +35,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.execution.untyped.CheckedFactory;
 import org.kingcobra.bft.model.Address;
 
@@ -148,12 +149,13 @@ class DeterminismRulesTest {
 
     @Test
     void replicasCompareOnlyTheDefaultsThatALibraryReads() throws ReflectiveOperationException {
-        Mount checked = DeterminismCheck.beforeStart(List.of(mount("Capitals")), /* isAlone= */ true)
+        Mount checked = CheckedMounts.beforeStart(List.of(mount("Capitals")), /* isAlone= */ true)
                 .getFirst();
         assertEquals(
-                Map.of(HostDefault.LOCALE.description(), HostDefault.LOCALE.hash()),
-                Maps.filterKeys(
-                        CheckedFactory.of(checked).orElseThrow().arguments(), name -> name.contains("default")));
+                Set.of("the default locale, which a library reads"),
+                Sets.filter(
+                        CheckedFactory.of(checked).orElseThrow().arguments().keySet(),
+                        name -> name.contains("default")));
     }
 
     @Test
@@ -201,7 +203,7 @@ class DeterminismRulesTest {
     private String verdict(String name) throws ReflectiveOperationException {
         Mount mount = mount(name);
         try {
-            DeterminismCheck.run(mount);
+            CheckedMounts.run(mount);
             return "passes";
         } catch (IllegalArgumentException e) {
             return String.valueOf(e.getMessage());

@@ -65,8 +65,7 @@ public final class Replies {
         BatchOutcome execution =
                 new BatchOutcome(sequence, head, answers, BatchOutcome.tree(GENESIS.groupId(), sequence, answers));
         ByteString attestation = BatchReplies.attestation(GENESIS, replica, execution);
-        return BatchReplies.reply(
-                execution, leaf, attestation, SignedReplies.sign(REPLICAS.get(replica), attestation));
+        return BatchReplies.reply(execution, leaf, attestation, SignedReplies.sign(REPLICAS.get(replica), attestation));
     }
 
     public static SignedReply forged(int replica, long sequence, ByteString... leaves) {

@@ -24,6 +24,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
+import org.kingcobra.bft.internal.storage.log.LogMode;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.bft.internal.storage.log.Storage;
@@ -259,7 +260,7 @@ class BootTest {
     private ReplicaLog begun() {
         replica.disk.delete("first-boot");
         ReplicaLog log = ReplicaLog.open(replica.disk, replica.log()).log();
-        assertEquals(Storage.Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
+        assertEquals(Storage.Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, LogMode.DURABLE));
         return log;
     }
 

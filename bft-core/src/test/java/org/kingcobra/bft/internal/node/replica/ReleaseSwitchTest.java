@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.archive.backup.SwitchProof;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.governance.Platform;
 import org.kingcobra.bft.internal.execution.governance.ReleaseState;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 
 /** Four replicas change their release. The parameter is the old one: release 1 halts by a change of Java. */

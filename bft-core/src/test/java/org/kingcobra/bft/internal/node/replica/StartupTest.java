@@ -29,7 +29,7 @@ import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.util.Release;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.internal.util.wire.BootRecord.Verdict;
 import org.kingcobra.bft.internal.util.wire.FrameKind;

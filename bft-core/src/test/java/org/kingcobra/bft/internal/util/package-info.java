@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.bft.internal.util;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,90 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>org.kingcobra</groupId>
+        <artifactId>kingcobra</artifactId>
+        <version>0.2.0</version>
+        <relativePath>../../pom.xml</relativePath>
+    </parent>
+    <artifactId>bft-storage</artifactId>
+    <name>KingCobra :: bft-storage</name>
+    <description>Replicated collections on an LSM tree, the write-ahead log, snapshots and state transfer.</description>
+
+    <properties>
+        <module.name>org.kingcobra.bft.storage</module.name>
+        <javadoc.placeholder.phase>package</javadoc.placeholder.phase>
+    </properties>
+
+    <dependencies>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>bft-protocol</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>bft-codec</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.awaitility</groupId>
+            <artifactId>awaitility</artifactId>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>io.github.ascopes</groupId>
+                <artifactId>protobuf-maven-plugin</artifactId>
+                <configuration>
+                    <!-- The protocol's jar has the same files, and protoc refuses to find one twice. -->
+                    <ignoreProjectDependencies>true</ignoreProjectDependencies>
+                    <importPaths>
+                        <importPath>${project.basedir}/../protocol/src/main/protobuf</importPath>
+                    </importPaths>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-antrun-plugin</artifactId>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <!-- The other shared fixtures need bft-core. -->
+                            <testIncludes>
+                                <testInclude>org/kingcobra/bft/**/*.java</testInclude>
+                                <testInclude>org/kingcobra/testing/ChildJvm.java</testInclude>
+                                <testInclude>org/kingcobra/testing/Deadline.java</testInclude>
+                                <testInclude>org/kingcobra/testing/GroupReport.java</testInclude>
+                                <testInclude>org/kingcobra/testing/SecondTier.java</testInclude>
+                                <testInclude>org/kingcobra/testing/ShareOfTries.java</testInclude>
+                                <testInclude>org/kingcobra/testing/TestKeys.java</testInclude>
+                                <testInclude>org/kingcobra/testing/TestStorage.java</testInclude>
+                            </testIncludes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+</project>
