@@ -164,11 +164,14 @@ class ReachedCodeTest {
 
     private static final class Counting implements LongSupplier {
         private final List<Long> seen = new ArrayList<>();
+        private final List<LongSupplier> handlers = List.of(() -> {
+            seen.add(1L);
+            return seen.size();
+        });
 
         @Override
         public long getAsLong() {
-            seen.add(1L);
-            return seen.size();
+            return handlers.getFirst().getAsLong();
         }
     }
 
