@@ -68,6 +68,7 @@ record FixtureChecks(int number, Path archive, Callable<ReleaseJvm> writer, Rele
             group.start(reader);
             set.assertAnswers(reader, group);
             set.assertContinues(reader, group);
+            assertConvictionStays(set, group);
         }
         assertAuditCrossesTheSwitch(set);
     }
@@ -100,6 +101,7 @@ record FixtureChecks(int number, Path archive, Callable<ReleaseJvm> writer, Rele
             set.assertAnswers(reader, group);
             set.assertAnswers(writer.call(), group);
             set.assertContinues(writer.call(), group);
+            FixtureSet.assertNobodyIsConvicted(writer.call(), group.config("acme"));
             assertLibraryIsServed(
                     writer.call(), group.folder("acme"), group.folder("bolt"), set.resolve("library.cbor"));
         }
@@ -135,6 +137,16 @@ record FixtureChecks(int number, Path archive, Callable<ReleaseJvm> writer, Rele
             group.start(reader);
             set.assertAnswers(reader, group);
             set.assertContinues(reader, group);
+            assertConvictionStays(set, group);
+        }
+    }
+
+    /** No other replica may be convicted. */
+    private void assertConvictionStays(FixtureSet set, PartyGroup group) {
+        if (set.hasMessagingAndConviction()) {
+            set.assertConvictionIsProven(reader, group, set.resolve("exported"));
+        } else {
+            FixtureSet.assertNobodyIsConvicted(reader, group.config("acme"));
         }
     }
 }

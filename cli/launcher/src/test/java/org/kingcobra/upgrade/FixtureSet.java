@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
@@ -32,6 +34,13 @@ import org.kingcobra.testing.PublishedRelease;
  */
 record FixtureSet(int number, Path folder) {
     private static final Pattern WORD = Pattern.compile("(?:[^\\s\"]|\"[^\"]*\")+");
+    private static final Pattern BODY = Pattern.compile("\"body\":\"(\\w+)\"");
+
+    /** The name that {@code convictions --proofs} gives to the first proof. */
+    static final String PROOF = "conviction-1.cbor";
+
+    /** The archive of this build, which exists from the preparation of its release until that is published. */
+    static final Path UNRELEASED = Path.of("src/test/fixtures/fixtures-unreleased.tar.gz");
 
     static Path archiveOf(PublishedRelease release) {
         return Path.of("src/test/fixtures/fixtures-" + release.commit().substring(0, 9) + ".tar.gz");
@@ -129,7 +138,41 @@ record FixtureSet(int number, Path folder) {
         commandLine.succeed(group.client("bolt bob concede 2"));
         assertContains("outcome=CONCEDED", commandLine.succeed(group.client("acme alice verdicts 2")));
         await().atMost(ReleaseJvm.WAIT).until(() -> ticks.get() > firstTicks);
-        assertNobodyIsConvicted(commandLine, group.config("acme"));
+        if (hasMessagingAndConviction()) {
+            assertQueueContinues(commandLine, group);
+        }
+    }
+
+    /** Release 1 has written neither. */
+    boolean hasMessagingAndConviction() {
+        return number > Release.FIRST;
+    }
+
+    /** The lease of the second item may have expired, which has made it a dead letter too. */
+    private static void assertQueueContinues(ReleaseJvm commandLine, PartyGroup group) {
+        UnaryOperator<String> call = line -> commandLine.succeed(group.client("bolt bob call market." + line));
+        assertEquals(
+                List.of("a3", "a4"),
+                bodies(call.apply("ClaimItems {\"queue\":\"jobs\",\"most\":9,\"lease\":\"PT1M\"}")));
+        var _ = call.apply("RetryItems {\"queue\":\"jobs\",\"numbers\":[2],\"delay\":\"PT0S\"}");
+        assertEquals(
+                List.of("a1", "a2"),
+                bodies(commandLine.succeed(group.client(
+                        "acme alice call market.ListDeadLetters {\"queue\":\"jobs\",\"afterNumber\":0}"))));
+    }
+
+    private static List<String> bodies(String items) {
+        return BODY.matcher(items).results().map(body -> body.group(1)).toList();
+    }
+
+    /** The running group must export a valid proof against delta's replica into a new folder. */
+    void assertConvictionIsProven(ReleaseJvm commandLine, PartyGroup group, Path proofs) {
+        CommandRun listed = commandLine.run("convictions", group.config("acme"), "--proofs", proofs);
+        assertContains("replica 3 of delta voted twice", listed.toString());
+        assertFalse(Files.exists(proofs.resolve("conviction-2.cbor")), listed::toString);
+        assertContains(
+                "replica 3 of delta (key",
+                commandLine.succeed("verify", proofs.resolve(PROOF), group.config("acme")));
     }
 
     static void assertNobodyIsConvicted(ReleaseJvm commandLine, String config) {

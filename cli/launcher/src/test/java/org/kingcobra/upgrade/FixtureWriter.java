@@ -1,15 +1,20 @@
 package org.kingcobra.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.upgrade.PartyGroup.PARTIES;
 
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FileTrees;
@@ -55,11 +60,32 @@ final class FixtureWriter {
             delta bank reading cellar shelf 60
             """;
 
+    /** Item 1 becomes a dead letter, and item 2 stays leased. Bob has read the first message. */
+    private static final String MESSAGING = """
+            acme alice call market.CreateQueue {"queue":"jobs","capacityItems":100}
+            acme alice call market.ConfigureQueue {"queue":"jobs","deliveriesMax":1}
+            acme alice call market.GrantRight {"name":"jobs","right":"CLAIM","grantee":{"PartyStaff":{"party":"bolt"}}}
+            acme alice call market.Enqueue {"queue":"jobs","body":"a1"}
+            acme alice call market.Enqueue {"queue":"jobs","body":"a2"}
+            acme alice call market.Enqueue {"queue":"jobs","body":"a3"}
+            bolt bob call market.ClaimItems {"queue":"jobs","most":2,"lease":"PT1H"}
+            bolt bob call market.RetryItems {"queue":"jobs","numbers":[1],"delay":"PT0S"}
+            acme alice call market.CreateTopic {"topic":"news"}
+            acme alice call market.SetRetention {"topic":"news","retention":"PT876000H"}
+            acme alice call market.GrantRight {"name":"news","right":"SUBSCRIBE","grantee":{"Everybody":{}}}
+            bolt bob call market.Subscribe {"topic":"news"}
+            acme alice call market.PublishMessage {"topic":"news","body":"b1","type":""}
+            acme alice call market.PublishMessage {"topic":"news","body":"b2","type":"warning"}
+            bolt bob call market.StorePosition {"topic":"news","nextNumber":2}
+            """;
+
     /** These commands follow a checkpoint, so only the logs have them. */
     private static final String TAIL = """
             acme alice --id late --receipt ~/late.cbor send 9 bob reminder
             cedar carol-2 in WHEAT send 30 bob seed
             acme alice call Deposit {"name":"bike","payee":"bob","amount":25}
+            acme alice call market.Enqueue {"queue":"jobs","body":"a4"}
+            acme alice call market.PublishMessage {"topic":"news","body":"b3","type":"warning"}
             """;
 
     /** The answers must not depend on the date. ROUND is the channel's round with the readings. */
@@ -82,6 +108,10 @@ final class FixtureWriter {
             acme alice cases
             acme alice verdicts 1
             delta bank fuse cellar ROUND
+            acme alice call market.ListGrantees {"name":"jobs","right":"CLAIM"}
+            bolt bob call market.LookUpPosition {"topic":"news"}
+            bolt bob call market.FetchMessages {"topic":"news","fromNumber":1,"most":10,"types":[]}
+            bolt bob call market.FetchMessages {"topic":"news","fromNumber":1,"most":10,"types":["warning"]}
             """;
 
     @SuppressWarnings("InlineFormatString") // It is too long for that.
@@ -94,13 +124,15 @@ final class FixtureWriter {
             embedded-clean/   an embedded group after close(). 'Embedded check FOLDER SEED' prints embedded-clean.txt
             embedded-killed/  that group after more commands and kill -9. The same check prints embedded-killed.txt
             group/            four parties with the service Shop, after kill -9. Their logs have payments after the last checkpoint
-            halted/           that group after 'govern set release=%d'
-            group.backup      an online backup of that group
+            halted/           that group after the conviction of delta's replica, and 'govern set release=%d'
+            proofs/           the proof of that conviction
+            group.backup      an online backup of that group, with the conviction
             paid.cbor         a receipt from before the last checkpoint of group/, and late.cbor one from after it
             answers.txt       client commands in the form '? PARTY KEY WORDS', each with its answer. They hold for group/,
                               halted/ and group.backup. A later release may add fields
 
             The replaced key carol is refused, Settle releases a deposit, Ticks grows, and case 2 can be conceded.
+            The queue jobs has the dead letter a1, the leased item a2, and the ready items a3 and a4.
             """;
 
     private final FixtureSet set;
@@ -157,6 +189,7 @@ final class FixtureWriter {
         String printed = Programs.run(
                 status,
                 ChildJvm.quick(ReleaseJvm.NO_LOG)
+                        .with("--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow")
                         .classPath(classPath)
                         .command("Embedded", mode, set.resolve(part), set.seed()));
         Files.writeString(
@@ -171,7 +204,7 @@ final class FixtureWriter {
             VOTED.lines()
                     .forEach(line ->
                             jvm.succeed(group.propose(jvm, "client", "--as=authority", List.of(line.split(" ")))));
-            TRADE.lines().forEach(line -> send(jvm, group, line));
+            (TRADE + MESSAGING).lines().forEach(line -> send(jvm, group, line));
             jvm.succeed("govern", group.config("cedar"), "--as=carol", "replace-key", "carol", "carol-2");
             jvm.succeed("backup", group.config("acme"), "--out", scratch.resolve("forces-a-checkpoint"));
             TAIL.lines().forEach(line -> send(jvm, group, line));
@@ -203,6 +236,7 @@ final class FixtureWriter {
                     group.fileOfEach("card"));
         }
         group.start(jvm);
+        pinHistory(jvm, group);
         jvm.succeed("client", group.config("cedar"), "key", "carol-2");
         for (Map.Entry<String, String> key : KEYS.entrySet()) {
             jvm.succeed("client", group.config(key.getValue()), "key", key.getKey());
@@ -215,6 +249,16 @@ final class FixtureWriter {
                             group.folder(party).resolve(name));
                 }
             }
+        }
+    }
+
+    /** Each party adds the line that {@code status} prints, as docs/how-to/deploy.md advises. */
+    private static void pinHistory(ReleaseJvm jvm, PartyGroup group) throws IOException {
+        String status = jvm.run("status", group.config("acme")).toString();
+        Matcher line = Pattern.compile("history: [0-9a-f]{64}").matcher(status);
+        assertTrue(line.find(), status);
+        for (String party : PARTIES) {
+            Files.write(group.folder(party).resolve(GroupConfig.FILE_NAME), List.of(line.group()), StandardOpenOption.APPEND);
         }
     }
 
@@ -232,6 +276,8 @@ final class FixtureWriter {
         try (ReleaseJvm jvm = ReleaseJvm.ofThisBuild();
                 PartyGroup group = new PartyGroup(set.resolve("halted"), set.service())) {
             group.start(jvm);
+            jvm.succeed(ReleaseJvm.program(Equivocator.class), group.folder("delta").resolve(GroupConfig.FILE_NAME), 3);
+            set.assertConvictionIsProven(jvm, group, set.resolve("proofs"));
             jvm.succeed("backup", group.config("acme"), "--out", set.resolve("group.backup"));
             group.halt(jvm, Release.NUMBER + 1);
         }

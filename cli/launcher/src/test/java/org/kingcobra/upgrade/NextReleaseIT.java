@@ -10,9 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
@@ -40,6 +43,13 @@ class NextReleaseIT {
     void killAll() {
         next.close();
         current.close();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> everyPartOfTheFixturesOfThisBuildOpens(@TempDir Path folder) {
+        return Files.exists(FixtureSet.UNRELEASED)
+                ? new FixtureChecks(current.number, FixtureSet.UNRELEASED, () -> current, next, folder).all()
+                : Stream.empty();
     }
 
     @Test

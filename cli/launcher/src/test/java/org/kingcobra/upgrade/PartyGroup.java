@@ -88,7 +88,10 @@ final class PartyGroup implements AutoCloseable {
                         .map(ReleaseJvm.Running::awaitEnd)
                         .toList(),
                 "a replica has ended");
-        assertEquals(ExitCode.OK, status.awaitEnd().status(), status.awaitEnd()::toString);
+        CommandRun ready = status.awaitEnd();
+        // Some fixtures hold a conviction. The callers check that there is no other.
+        int expected = ready.out().contains("ready, convicted") ? ExitCode.FOUND_WRONG : ExitCode.OK;
+        assertEquals(expected, ready.status(), ready::toString);
     }
 
     /** One party proposes a change, and a second one approves. Returns the last approval, which is still to run. */

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.cli.CommandRun;
@@ -52,9 +54,13 @@ class ReleasesTest {
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
-    void storedReceiptsAreVerified(PublishedRelease release, @TempDir Path folder) throws IOException {
-        FixtureSet set = FixtureSet.unpack(release, folder);
+    @MethodSource("archives")
+    void storedReceiptsAndProofsAreVerified(int number, Path archive, @TempDir Path folder) throws IOException {
+        FixtureSet set = FixtureSet.unpack(number, archive, folder);
+        if (set.hasMessagingAndConviction()) {
+            String proof = set.resolve("proofs").resolve(FixtureSet.PROOF).toString();
+            assertContains("convicted replica 3 of delta", CommandRun.succeed("verify", config(set), proof));
+        }
         for (String receipt : RECEIPTS) {
             String verified = CommandRun.succeed(
                     "verify", config(set), set.resolve(receipt).toString());
@@ -64,11 +70,11 @@ class ReleasesTest {
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("archives")
     @Tag("scaled")
-    void storedHistoriesAreProvenAndConfirmTheReceipts(PublishedRelease release, @TempDir Path folder)
+    void storedHistoriesAreProvenAndConfirmTheReceipts(int number, Path archive, @TempDir Path folder)
             throws IOException {
-        FixtureSet set = FixtureSet.unpack(release, folder);
+        FixtureSet set = FixtureSet.unpack(number, archive, folder);
         for (String part : ShareOfTries.of(List.of("group", "halted"))) {
             String history = set.history(part).toString();
             assertContains(
@@ -79,6 +85,12 @@ class ReleasesTest {
                         CommandRun.succeed("history", config(set), history, "--receipt=" + set.resolve(receipt)));
             }
         }
+    }
+
+    static Stream<Arguments> archives() throws IOException {
+        return Stream.concat(
+                PublishedRelease.all().stream().map(each -> Arguments.of(each.number(), FixtureSet.archiveOf(each))),
+                Stream.of(FixtureSet.UNRELEASED).filter(Files::exists).map(file -> Arguments.of(Release.NUMBER, file)));
     }
 
     private static String config(FixtureSet set) {
