@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.crypto.KeyFiles;
-import org.kingcobra.bft.internal.runtime.signer.AgentIdentity;
+import org.kingcobra.bft.internal.signer.AgentIdentity;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.slf4j.Logger;

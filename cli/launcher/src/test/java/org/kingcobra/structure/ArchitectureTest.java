@@ -41,6 +41,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
 import org.apiguardian.api.API;
@@ -68,10 +70,12 @@ class ArchitectureTest {
             + "bft.idempotency bft.verify bft.membership bft.authority bft.internal.codec bft.internal.message "
             + "bft.internal.order bft.internal.pool bft.internal.storage.. bft.internal.execution "
             + "bft.internal.execution.governance bft.internal.execution.session bft.internal.execution.envelope "
-            + "bft.internal.execution.receipt bft.internal.execution.untyped";
+            + "bft.internal.execution.untyped bft.internal.request";
 
-    /** The layers of {@code bft.internal}, from the bottom. The protocol's module lies below them all. */
-    private static final List<String> LAYERS = List.of("util", "storage", "execution", "node", "archive", "runtime");
+    /** The page that lists the layers of bft-core, from the bottom. Maven keeps the modules below them apart. */
+    private static final Path RULES = Path.of("../../docs/internals/structure.md");
+
+    private static final Pattern LAYER = Pattern.compile("(?m)^\\| \\d \\| [^|]+ \\| (.*) \\|$");
 
     /** The code without threads, clocks, randomness, files or sockets. */
     private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
@@ -83,60 +87,6 @@ class ArchitectureTest {
     /** The files under the pure log, and the thread that writes them. */
     private static final String REAL_FILES =
             "FileStorage FileDescriptors ReplicaFolder ReadOnlyStorage QuarantineFolder FileReaders";
-
-    /** The packages that each package of bft-core may use beside {@code model} and the helpers, by the last part of their names. */
-    private static final String CORE_LAYERS = """
-            util:
-            text:
-            bytes:
-            codec:
-            authority: membership wire
-            status: membership
-            wire:
-            model:
-            math:
-            crypto:
-            state: wire
-            membership: wire
-            schema: state
-            signer: crypto
-            bft: crypto membership schema signer state status
-            machine: bft state
-            untyped: authority bft machine membership schema state status
-            admin: authority bft crypto membership schema state status untyped
-            store: schema state
-            typed: bft schema state store text untyped
-            determinism: bft machine state typed untyped
-            service: admin bft determinism schema state store typed untyped
-            time: bft schema service state
-            idempotency: bft schema service state store typed untyped
-            events: bft schema typed untyped
-            logging:
-            message: membership wire
-            pool: message
-            order: membership message pool
-            transfer: membership message order state wire
-            log: bft message order state store wire
-            receipt: wire
-            envelope: bft crypto membership state untyped wire
-            breaker: crypto envelope membership schema state status
-            session: bft envelope membership state untyped wire
-            governance: admin authority bft crypto envelope membership message schema session state status store typed untyped wire
-            execution: admin bft breaker crypto envelope governance machine membership message order pool receipt schema service session state status store typed untyped wire
-            client: admin bft crypto envelope execution membership message receipt session status typed untyped wire
-            testing: authority bft client crypto envelope events execution history idempotency membership message receipt runtime schema service state status untyped verify wire
-            replica: bft breaker crypto envelope execution governance log membership message order pool schema session state status transfer untyped wire
-            backup: admin bft breaker crypto envelope execution governance log membership message receipt replica schema state status transfer untyped wire
-            verify: authority backup bft crypto envelope execution idempotency log membership message receipt schema status untyped wire
-            history: backup bft breaker crypto envelope execution log machine membership message order receipt schema state status transfer untyped verify wire
-            net: bft crypto wire
-            runtime: admin backup bft breaker client crypto envelope events execution history log logging machine membership message net order pool replica state status transfer untyped verify wire
-            observe: admin bft idempotency runtime schema status untyped
-            metrics: admin bft idempotency observe schema status typed
-            embedded: bft client crypto determinism execution membership net replica runtime state status typed untyped wire
-            remote: admin backup bft client crypto determinism embedded envelope execution governance history idempotency log machine membership message net order replica runtime schema signer state status typed untyped wire
-            bftsmart: bft client crypto embedded envelope execution membership replica runtime status
-            """;
 
     private final JavaClasses all = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-classes/"))
@@ -175,9 +125,9 @@ class ArchitectureTest {
 
     @Test
     void pureCodeHasNoThreadAndNoClock() {
-        // GroupOptions names the default clock, and ConsortiumWorkload and SimReleases pass an interrupt on.
+        // GroupOptions names the default clock, and the others pass an interrupt on.
         DescribedPredicate<JavaClass> pure =
-                PURE.and(not(called(REAL_FILES + " GroupOptions ConsortiumWorkload SimReleases")));
+                PURE.and(not(called(REAL_FILES + " GroupOptions ConsortiumWorkload SimReleases Explain")));
         forbid(
                 pure,
                 describe(
@@ -204,7 +154,7 @@ class ArchitectureTest {
     @Test
     void pureCodeOpensNoFileAndNoSocket() {
         String foldersOfUsers =
-                "KeyFiles Backups FolderLock DatabaseStateMachine GroupOptions GroupConfig ReplicaOptions "
+                "KeyFiles Backups FolderLock OwnerOnly DatabaseStateMachine GroupOptions GroupConfig ReplicaOptions "
                         + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PartyDocumentText PartyCard Consent Consortium Succession";
         String simulatedParties =
                 "ConsortiumWorkload ConsortiumRun GroupDriver ScriptedGroup SimHistory HistoryChecks BackupChecks Recoveries ErasureChecks";
@@ -301,40 +251,29 @@ class ArchitectureTest {
     }
 
     @Test
-    void eachLayerOfTheCoreUsesOnlyThoseBelowIt() {
-        for (int lower = 0; lower < LAYERS.size(); lower++) {
-            for (String higher : LAYERS.subList(lower + 1, LAYERS.size())) {
-                forbid(in("bft.internal." + LAYERS.get(lower) + ".."), in("bft.internal." + higher + ".."));
-            }
+    void eachClassOfTheCoreLiesInALayerAndUsesNoHigherOne() throws IOException {
+        DescribedPredicate<JavaClass> core = describe(
+                "belong to bft-core",
+                type -> type.getSource()
+                        .filter(file -> file.getUri().toString().matches(".*/bft-core/(target/|[0-9]).*"))
+                        .isPresent());
+        DescribedPredicate<JavaClass> lower = DescribedPredicate.alwaysFalse();
+        for (MatchResult row : LAYER.matcher(Files.readString(RULES)).results().toList()) {
+            lower = lower.or(in(row.group(1).replaceAll("[`,]", "")));
+            forbid(core.and(lower), core.and(not(lower)));
         }
-    }
-
-    @Test
-    void eachPackageOfTheCoreUsesOnlyThoseBelowIt() {
-        Map<String, String> layers =
-                Splitter.on('\n').omitEmptyStrings().withKeyValueSeparator(':').split(CORE_LAYERS);
-        Set<String> forbidden = new TreeSet<>();
-        for (JavaClass type : all.that(in("bft.."))) {
-            String from = lastPart(type);
-            String allowed = layers.containsKey(from) ? "model util text bytes codec " + from + layers.get(from) : "";
-            type.getDirectDependenciesFromSelf().stream()
-                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
-                    .filter(in("bft.."))
-                    .filter(used -> words(allowed).noneMatch(lastPart(used)::equals))
-                    .forEach(used -> forbidden.add(from + " uses " + lastPart(used)));
-        }
-        assertEquals(Set.of(), forbidden);
-    }
-
-    private static String lastPart(JavaClass type) {
-        return type.getPackageName().replaceFirst(".*\\.", "");
+        assertEquals(
+                List.of(),
+                all.stream().filter(core.and(not(lower))).toList(),
+                "Add the package to a layer in " + RULES + ".");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            market        | court.. advice.. fusion.. market.typed
-            bench.measure | bft.. sim.. mac.. cli.. bench.compare bench.peer
-            bench.*..     | bench
+            bft.verify bft.metrics | bft.internal.execution..
+            market                 | court.. advice.. fusion.. market.typed
+            bench.measure          | bft.. sim.. mac.. cli.. bench.compare bench.peer
+            bench.*..              | bench
             """)
     void packagesDoNotUseThoseAboveThem(String users, String used) {
         forbid(in(users), in(used));
@@ -384,7 +323,7 @@ class ArchitectureTest {
     @CsvSource(delimiter = '|', textBlock = """
             advice        | java.lang.. java.math java.util java.util.function java.util.stream com.google.common.base
             fusion        | java.lang.. java.math java.util java.util.function java.util.regex java.util.stream org.apiguardian.api
-            bench.measure | java.. com.sun.management org.HdrHistogram com.google.common.. org.kingcobra.bench.load.internal
+            bench.measure          | java.. com.sun.management org.HdrHistogram com.google.common.. org.kingcobra.bench.load.internal
             bench.load.internal | java.. org.HdrHistogram com.google.common..
             """)
     void somePackagesUseNothingOfOursButFractions(String name, String allowed) {

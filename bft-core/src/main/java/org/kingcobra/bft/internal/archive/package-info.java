@@ -1,4 +1,4 @@
-/** The fourth layer: backups, recovery, and the history of all batches. */
+/** Backups, recovery, and the history of all batches. */
 @NullMarked
 package org.kingcobra.bft.internal.archive;
 

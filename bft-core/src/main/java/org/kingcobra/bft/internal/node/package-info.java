@@ -1,4 +1,4 @@
-/** The third layer: a whole replica and a whole client, as deterministic state machines. */
+/** A whole replica and a whole client, as deterministic state machines. */
 @NullMarked
 package org.kingcobra.bft.internal.node;
 

@@ -74,7 +74,7 @@ import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.runtime.net.NetworkThreads;
 import org.kingcobra.bft.internal.runtime.net.TlsContexts;
 import org.kingcobra.bft.internal.runtime.net.Transport;
-import org.kingcobra.bft.internal.runtime.signer.AgentIdentity;
+import org.kingcobra.bft.internal.signer.AgentIdentity;
 import org.kingcobra.bft.internal.storage.log.FileDescriptors;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.EpochMicros;

@@ -6,6 +6,6 @@
  * any release.
  */
 @NullMarked
-package org.kingcobra.bft.internal.runtime.signer;
+package org.kingcobra.bft.internal.signer;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.runtime.signer;
+package org.kingcobra.bft.internal.signer;
 
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;

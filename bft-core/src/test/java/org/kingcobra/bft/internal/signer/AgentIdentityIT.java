@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.runtime.signer;
+package org.kingcobra.bft.internal.signer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
