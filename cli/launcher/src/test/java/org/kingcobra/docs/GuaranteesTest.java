@@ -20,7 +20,7 @@ class GuaranteesTest {
     private static final List<String> LATER_TIERS = List.of("Tag(\"nightly\")", "Tag(\"release\")");
 
     private final String page = read(ROOT.resolve("docs/reference/guarantees.md"));
-    private final String tables = read(ROOT.resolve("docs/internals/tests-of-the-guarantees.md"));
+    private final String rows = read(ROOT.resolve("docs/internals/tests-of-the-guarantees.md"));
 
     /** The list of promises in a section. */
     private static String promises(String text, String heading, String nextHeading) {
@@ -35,7 +35,7 @@ class GuaranteesTest {
     void eachSentenceOfTheGuaranteesHasARowAndEachRowQuotesOne() {
         String promised = promises(page, "## The guarantees", "## How many replicas you need");
         List<String> quotes =
-                find("(?m)^\\| \"(.*?)\" \\|", tables).map(row -> row.group(1)).toList();
+                find("(?m)^\\| \"(.*?)\" \\|", rows).map(row -> row.group(1)).toList();
         assertEquals(
                 List.of(),
                 quotes.stream().filter(quote -> !promised.contains(quote)).toList());
@@ -67,7 +67,7 @@ class GuaranteesTest {
                 files.forEach(sources::add);
             }
         }
-        List<MatchResult> tests = find("`(\\w+)#(\\w+)`", tables).toList();
+        List<MatchResult> tests = find("`(\\w+)#(\\w+)`", rows).toList();
         assertFalse(tests.isEmpty());
         assertEquals(
                 List.of(),

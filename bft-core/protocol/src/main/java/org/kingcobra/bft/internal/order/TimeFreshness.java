@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  *
  * <p>A quorum contains f+1 correct voters, so agreed time is then within the age limit of some correct clock. No
  * replica compares its clock with a peer's, so clock skew delays no command. See rule 12 in
- * {@code docs/internals/protocol.md}. {@code docs/how-to/use-timers.md} derives the bound.
+ * {@code docs/internals/protocol.md}. {@code docs/internals/agreed-time.md} derives the bound.
  */
 public final class TimeFreshness {
     /** The age limit, in periods of the clock readings. */
