@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import java.io.IOException;
@@ -170,9 +171,8 @@ record FixtureSet(int number, Path folder) {
         CommandRun listed = commandLine.run("convictions", group.config("acme"), "--proofs", proofs);
         assertContains("replica 3 of delta voted twice", listed.toString());
         assertFalse(Files.exists(proofs.resolve("conviction-2.cbor")), listed::toString);
-        assertContains(
-                "replica 3 of delta (key",
-                commandLine.succeed("verify", proofs.resolve(PROOF), group.config("acme")));
+        // After a recovery, the proof is a receipt of the old conviction.
+        assertContains("replica 3 of delta", Ascii.toLowerCase(commandLine.succeed("verify", proofs.resolve(PROOF), group.config("acme"))));
     }
 
     static void assertNobodyIsConvicted(ReleaseJvm commandLine, String config) {

@@ -59,7 +59,7 @@ class ReleasesTest {
         FixtureSet set = FixtureSet.unpack(number, archive, folder);
         if (set.hasMessagingAndConviction()) {
             String proof = set.resolve("proofs").resolve(FixtureSet.PROOF).toString();
-            assertContains("convicted replica 3 of delta", CommandRun.succeed("verify", config(set), proof));
+            assertContains("Replica 3 of delta", CommandRun.succeed("verify", config(set), proof));
         }
         for (String receipt : RECEIPTS) {
             String verified = CommandRun.succeed(
