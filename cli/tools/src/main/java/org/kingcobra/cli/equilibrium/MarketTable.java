@@ -69,6 +69,7 @@ final class MarketTable {
         }
         table.checkPoints(Streams.concat(Stream.of(budgetColumn), supplyColumn.stream(), utilityColumns.stream())
                 .toList());
+        table.checkOneCurrency(used);
     }
 
     /** How the table is read, in one line. */

@@ -57,7 +57,9 @@ final class PaymentTable {
             throw new UsageException(
                     "--where would hide an export's other assets: choose one with 'analyse flow --asset NAME'");
         }
-        table.checkUniform("currency", used);
+        if (!isExport) { // Its assets have their own column, and its references are free text.
+            table.checkOneCurrency(used);
+        }
         table.checkUniform("status", used);
     }
 

@@ -18,6 +18,7 @@ import org.apache.parquet.conf.PlainParquetConfiguration;
 import org.apache.parquet.example.data.simple.convert.GroupRecordConverter;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.io.LocalInputFile;
+import org.apache.parquet.schema.LogicalTypeAnnotation.EnumLogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.StringLogicalTypeAnnotation;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
@@ -100,7 +101,10 @@ final class ParquetTable implements TableFormat {
 
     @Override
     public boolean isText(int column) {
-        return schema.getType(column).getLogicalTypeAnnotation() instanceof StringLogicalTypeAnnotation;
+        Type type = schema.getType(column);
+        return !type.isRepetition(Type.Repetition.REPEATED)
+                && (type.getLogicalTypeAnnotation() instanceof StringLogicalTypeAnnotation
+                        || type.getLogicalTypeAnnotation() instanceof EnumLogicalTypeAnnotation);
     }
 
     @Override

@@ -112,6 +112,42 @@ class PaymentTableTest {
         assertEquals(flow("payer,payee,amount/a,\"b,c\",1/\"b,c\",a,2", "").out(), run.out(), run::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "EUR,CHF",
+                "eur,usd",
+                "EUR,EUR,",
+                "\u20ac,US$",
+                "CHF,Fr.,\u00a3",
+                "Euro,Franken",
+                "EUR,BTC,ETH",
+                "EUR,points"
+            })
+    void currenciesAreRecognizedUnderAnyHeader(String cells) throws IOException {
+        String table = withColumn(cells);
+        assertRefused(flow(table, ""), "choose one with --where 'W\u00e4hrung=VALUE'");
+        FlowCommandTest.assertHas(flow(table, "--where=W\u00e4hrung=*"), "volume:" + cells.split(",", -1).length + ",");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EUR,eur", "bob,ann", "Bob,", "CHE,DEU", "Gold,Silver", "$5,$7", "ALL,rent,tea", ","})
+    void aColumnWithOneCurrencyOrWithOtherWordsIsIgnored(String cells) throws IOException {
+        FlowCommandTest.assertHas(flow(withColumn(cells), ""), "volume:" + cells.split(",", -1).length + ",");
+    }
+
+    @Test
+    void oneCurrencyIsChosenOrTheOthersAreLeftOut() throws IOException {
+        String table = withColumn("EUR,CHF,EUR");
+        FlowCommandTest.assertHas(flow(table, "--where=W\u00e4hrung=CHF"), "volume:1,");
+        FlowCommandTest.assertHas(flow(table, "--where=W\u00e4hrung!=CHF"), "volume:2,");
+    }
+
+    /** A payment of 1 for each of the cells, which commas separate. */
+    private static String withColumn(String cells) {
+        return "payer,payee,amount,W\u00e4hrung/a,b,1," + cells.replace(",", "/a,b,1,");
+    }
+
     @Test
     void similarIdsAreMergedOrKeptOnRequest() throws IOException {
         String table = "payer,payee,amount/ann,bob,1/Ann,bob,2";

@@ -41,6 +41,10 @@ class PointsAndRemarksTest {
             delimiter = '|',
             value = {
                 FUSE + "|round;a;b/1;2.000;2.010",
+                FUSE + "|round\ta\tb/1\t1.013\t1.014",
+                FUSE + "|round\tsensor\tvalue/1\ta\t1.013/1\tb\t1.014",
+                "fuse --separator : --local --tau 0 --half-width 50 --input|round:a:b/1:1.013:1.014",
+                MARKET + "|buyer\tbudget\ttea/ann\t2.000\t1.000",
                 FUSE + "|round,a,b/1,990,995/2,1.005,1.010",
                 FUSE + "|round\ta\tb/1\t-2.000\t1.999,5",
                 "fuse --local --tau 0 --input|round;sensor;lo;hi/1;a;1.990;2.000/1;b;1.995;2.010",
@@ -64,7 +68,7 @@ class PointsAndRemarksTest {
         Path parquet = folder.resolve("readings.parquet");
         try (TableWriter table = TableWriter.create(
                 parquet, "required int64 round; required binary a (STRING); required binary b (STRING);")) {
-            table.write(List.of(1L, "990", "1.005"));
+            table.write(List.of(1L, "1.004", "1.005"));
         }
         assertDoubted(run(FUSE, parquet));
     }
@@ -76,7 +80,24 @@ class PointsAndRemarksTest {
 
         CommandRun logged = run(FUSE, "round,a,b/1,21.375,21.250");
         assertEquals(ExitCode.OK, logged.status());
-        assertTrue(logged.err().contains("the point in 21.375 is a decimal point"), logged.err());
+        assertEquals(logged, run(FUSE, "round\ta\tb/1\t21.375\t21.25"));
+
+        CommandRun chosen =
+                run("fuse --where round=1" + FUSE.substring(4), "round\ta\tb/1\t21.375\t21.250/2\t21.5\t21");
+        assertEquals(logged, chosen);
+    }
+
+    @Test
+    void aRefusedPointIsNamedWithItsLine() throws IOException {
+        String err = run(FUSE, "round|a|b/1||/2|1.013|1.014").err();
+        assertTrue(err.contains("1.013 in " + folder.resolve("table.csv") + ":3 may separate thousands"), err);
+    }
+
+    @Test
+    void budgetsInDifferentCurrenciesAreNoRemarks() throws IOException {
+        CommandRun run = run(MARKET, "buyer,budget,Devise,tea/ann,1,EUR,1/bob,2,CHF,3");
+        assertEquals(new CommandRun(ExitCode.USAGE, "", run.err()), run);
+        assertTrue(run.err().contains("--where Devise=VALUE"), run.err());
     }
 
     @ParameterizedTest
