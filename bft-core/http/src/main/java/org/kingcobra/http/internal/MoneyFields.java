@@ -36,7 +36,9 @@ public final class MoneyFields {
     private static final String PAYMENT = "mac.Payment";
     private static final String TRADE = "market.Trade";
     private static final String ORDER = "market.ServiceRequest";
-    private static final List<String> TYPES = List.of(PAYMENT, TRADE, ORDER, "mac.Minted", "mac.OpenedEscrow");
+    private static final String PLACEMENT = "exchange.Placement";
+    private static final List<String> TYPES =
+            List.of(PAYMENT, TRADE, ORDER, PLACEMENT, "mac.Minted", "mac.OpenedEscrow");
     private static final String FIRST_ASSET = "coin";
     private static final int ASSETS_MAX = 1_024;
 
@@ -85,6 +87,7 @@ public final class MoneyFields {
                 case TRADE -> price(schema, parse(json));
                 case ORDER ->
                     price(schema, (Map<?, ?>) requireNonNull(parse(json).get("terms")));
+                case PLACEMENT -> traded(schema, parse(json));
                 default -> requested(schema, entry, body);
             };
             return moved.flatMap(amount -> display(schema, amount)
@@ -111,6 +114,18 @@ public final class MoneyFields {
 
     private Optional<Amount> price(ApiSchema schema, Map<?, ?> terms) {
         return ask(schema, "market.ListOffers", NO_OFFERS).map(page -> new Amount(asset(page), number(terms, "price")));
+    }
+
+    /** What an order has paid or earned at once, in the stock's currency. */
+    private Optional<Amount> traded(ApiSchema schema, Map<?, ?> placement) {
+        Map<?, ?> order = (Map<?, ?>) requireNonNull(placement.get("order"));
+        BigDecimal ticks = ((List<?>) requireNonNull(placement.get("fills")))
+                .stream()
+                        .map(fill -> (Map<?, ?>) fill)
+                        .map(fill -> number(fill, "price").multiply(number(fill, "quantity")))
+                        .reduce(BigDecimal.ZERO, BigDecimal::add);
+        return ask(schema, "exchange.StockOf", Map.of("symbol", String.valueOf(order.get("symbol"))))
+                .map(stock -> new Amount(String.valueOf(stock.get("currency")), ticks.multiply(number(stock, "tick"))));
     }
 
     private Optional<String> display(ApiSchema schema, Amount amount) {

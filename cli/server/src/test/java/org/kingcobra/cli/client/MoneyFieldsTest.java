@@ -80,6 +80,29 @@ class MoneyFieldsTest {
     }
 
     @Test
+    void anOrderOfTheExchangeShowsWhatItHasTradedInTheCurrencyOfItsStock() {
+        try (TextGroup group = new TextGroup()) {
+            assertEnds(group, "authority", "define-asset EUR alice 2", "issuer=alice");
+            assertEnds(group, "authority", "define-asset KC bob 0", "issuer=bob");
+            assertEnds(group, "alice", "in EUR mint 950 alice", "'9.50 EUR'");
+            assertEnds(group, "bob", "in KC mint 10 bob", "'10 KC'");
+            assertCall(
+                    group,
+                    "authority",
+                    "exchange.ListStock {'stock':{'symbol':'KC','tick':5,'price':3,'currency':'EUR'}}",
+                    "'DONE'");
+            String order = "exchange.PlaceOrder {'symbol':'KC','validity':'GOOD_TILL_CANCELED',";
+            assertCall(group, "bob", order + "'side':'SELL','price':3,'quantity':2}", "'display':'0.00 EUR'}");
+            assertCall(group, "bob", order + "'side':'SELL','price':4,'quantity':1}", "'display':'0.00 EUR'}");
+            assertCall(
+                    group,
+                    "alice",
+                    order + "'side':'BUY','price':6,'quantity':5}",
+                    "'rests':true,'asset':'EUR','display':'0.50 EUR'}");
+        }
+    }
+
+    @Test
     void theReceiptIsThatOfThePaymentAndItsAnswerCanBePassedOn() {
         try (TextGroup group = new TextGroup()) {
             assertEnds(group, "authority", "define-asset EUR alice 2", "issuer=alice");
