@@ -66,7 +66,9 @@ public final class MarketCommands {
      * @param warrantyPercent the share of the price that each delivery locks, and that a lost case takes. If empty, it is
      *     {@link OrderTerms#DEFAULT_WARRANTY_PERCENT}. A type without a dispute window has no warranty
      * @param lossMax the most that the provider is ready to lose in this type, including what its earlier offers have
-     *     lost. The market refuses each sale whose warranty could take it beyond that
+     *     lost. The market refuses each sale whose warranty could take it beyond that. {@link Long#MAX_VALUE} stands
+     *     for no limit. If it is empty, an offer with a warranty is refused as
+     *     {@link MarketStatus#WARRANTY_NOT_COVERED}
      * @param sizes the size limits of the type, which the provider accepts; if empty, {@link SizeLimits#DEFAULT}
      */
     public record RegisterOffer(
@@ -100,9 +102,15 @@ public final class MarketCommands {
             this(type, name, price, timeFrameMicros, schema, warrantyPercent, lossMax, Optional.empty());
         }
 
-        /** Offers with the default warranty, and without a limit on the loss. */
+        /** Offers with the default warranty. A type with a dispute window also requires {@link #withLossMax}. */
         public RegisterOffer(TypeId type, String name, long price, long timeFrameMicros, Optional<Digest> schema) {
             this(type, name, price, timeFrameMicros, schema, Optional.empty(), Optional.empty());
+        }
+
+        /** The same offer with this limit on the provider's loss, or without any for {@link Long#MAX_VALUE}. */
+        public RegisterOffer withLossMax(long amount) {
+            return new RegisterOffer(
+                    type, name, price, timeFrameMicros, schema, warrantyPercent, Optional.of(amount), sizes);
         }
 
         /** The same offer for a type with these size limits. */

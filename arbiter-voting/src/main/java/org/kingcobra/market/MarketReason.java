@@ -29,6 +29,8 @@ enum MarketReason implements Reason {
     NO_MATCHING_SELLER("no other seller in good standing offers it on these terms: look at the offers"),
     WARRANTY_NOT_LOCKED(
             "the seller cannot lock another warranty for this buyer: accept earlier goods, or let the seller add coins that are not frozen or raise its limit on the loss"),
+    LOSS_LIMIT_MISSING(
+            "the offer has no limit on its loss, so disputes could take all of the seller's money: set one with withLossMax, the field lossMax, LOSS_MAX of offer, or --loss-max of sell"),
     LOSS_LIMIT_REACHED(
             "this seller has lost {0} in this type, so its limit covers no further warranty: fix the defect, and raise the limit"),
     ;

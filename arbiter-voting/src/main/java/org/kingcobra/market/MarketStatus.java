@@ -44,7 +44,7 @@ public enum MarketStatus {
     TERMS_NOT_MET,
     /**
      * The seller cannot lock the warranty now: it lacks the money, is at its limit on the loss, or this buyer holds its
-     * share.
+     * share. An offer with a warranty gets this status if it has no limit on the loss, or has reached it.
      */
     WARRANTY_NOT_COVERED,
 

@@ -53,7 +53,8 @@ class AttackTest {
 
     private static void defineAndOffer(Trader seller, TypeTerms terms) {
         seller.client.call(new DefineType(OTHER, "other", Optional.empty(), terms));
-        seller.client.call(new RegisterOffer(OTHER, "other", PRICE, micros(FRAME), Optional.empty()));
+        seller.client.call(
+                new RegisterOffer(OTHER, "other", PRICE, micros(FRAME), Optional.empty()).withLossMax(Long.MAX_VALUE));
     }
 
     /** The flood is dearer than the first trade, and has more verdicts than the court keeps at least. */

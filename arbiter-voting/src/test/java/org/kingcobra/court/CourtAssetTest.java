@@ -138,7 +138,8 @@ class CourtAssetTest {
     private Client seller(String name, long price) {
         Client member = client(name, 200);
         member.call(new Join(name));
-        member.call(new RegisterOffer(GOODS, "goods", price, MarketLimits.HOUR_MICROS, Optional.empty()));
+        member.call(new RegisterOffer(GOODS, "goods", price, MarketLimits.HOUR_MICROS, Optional.empty())
+                .withLossMax(Long.MAX_VALUE));
         return member;
     }
 

@@ -239,7 +239,8 @@ final class CourtFixture {
     Trader seller(String name, int money, int bond) {
         Trader seller = trader(name, money + bond);
         seller.client.call(new Join(name, Optional.of((long) bond)));
-        seller.client.call(new RegisterOffer(GOODS, "goods", PRICE, micros(FRAME), Optional.empty()));
+        seller.client.call(
+                new RegisterOffer(GOODS, "goods", PRICE, micros(FRAME), Optional.empty()).withLossMax(Long.MAX_VALUE));
         return seller;
     }
 

@@ -52,7 +52,14 @@ class CrowdedTypeTest {
 
     private static RegisterOffer offer(long price, long frameMicros, int warrantyPercent) {
         return new RegisterOffer(
-                GOODS, "goods", price, frameMicros, Optional.empty(), Optional.of(warrantyPercent), Optional.empty());
+                        GOODS,
+                        "goods",
+                        price,
+                        frameMicros,
+                        Optional.empty(),
+                        Optional.of(warrantyPercent),
+                        Optional.empty())
+                .withLossMax(Long.MAX_VALUE);
     }
 
     /** @param money the amount beyond its bond */

@@ -100,7 +100,8 @@ class CustomersTest {
         seller.call(new Join("seller", Optional.of(COINS / 2)));
         seller.call(new DefineType(
                 REPORT, "report", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.HOUR_MICROS)));
-        seller.call(new RegisterOffer(REPORT, "report", 10, MarketLimits.HOUR_MICROS, Optional.empty()));
+        seller.call(new RegisterOffer(REPORT, "report", 10, MarketLimits.HOUR_MICROS, Optional.empty())
+                .withLossMax(Long.MAX_VALUE));
     }
 
     private Client signUp(String party, String name) {
@@ -227,7 +228,8 @@ class CustomersTest {
 
     @Test
     void aCustomersOpenTradesLeaveItsFellowsSomeOfASellersCover() {
-        seller.call(new RegisterOffer(REPORT, "report", 700, MarketLimits.HOUR_MICROS, Optional.empty()));
+        seller.call(new RegisterOffer(REPORT, "report", 700, MarketLimits.HOUR_MICROS, Optional.empty())
+                .withLossMax(Long.MAX_VALUE));
         Client vandal = signUp("acme", "vandal");
         Buy order = new Buy(REPORT, 700, "a report");
 

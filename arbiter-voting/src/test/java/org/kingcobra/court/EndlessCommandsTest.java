@@ -132,7 +132,8 @@ class EndlessCommandsTest {
             case OFFERS -> {
                 join(client);
                 group.client(number % 2 == 0 ? "sam" : "bob").call(type);
-                client.call(new RegisterOffer(type.type(), name, number, 0, Optional.empty()));
+                client.call(
+                        new RegisterOffer(type.type(), name, number, 0, Optional.empty()).withLossMax(Long.MAX_VALUE));
             }
             case ORDERS -> client.call(order);
             case DECLINES -> seller.call(new DeclineRequest(client.call(order).request(), name));

@@ -70,7 +70,7 @@ class LargeTradeTest {
     }
 
     private static RegisterOffer offer() {
-        return new RegisterOffer(SCANS, "scans", PRICE, micros(FRAME), Optional.empty());
+        return new RegisterOffer(SCANS, "scans", PRICE, micros(FRAME), Optional.empty()).withLossMax(Long.MAX_VALUE);
     }
 
     private static Buy order(String text, SizeLimits sizes) {

@@ -55,7 +55,8 @@ class ManyKeysTest {
 
     private Client seller(String name, long price) {
         Client seller = member(name);
-        seller.call(new RegisterOffer(GOODS, "goods", price, MarketLimits.HOUR_MICROS, Optional.empty()));
+        seller.call(new RegisterOffer(GOODS, "goods", price, MarketLimits.HOUR_MICROS, Optional.empty())
+                .withLossMax(Long.MAX_VALUE));
         return seller;
     }
 

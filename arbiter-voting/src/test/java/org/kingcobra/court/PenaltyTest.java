@@ -63,7 +63,7 @@ class PenaltyTest {
     }
 
     private void offer(TypeId type, long price) {
-        seller.client.call(new RegisterOffer(type, "goods", price, 0, Optional.empty()));
+        seller.client.call(new RegisterOffer(type, "goods", price, 0, Optional.empty()).withLossMax(Long.MAX_VALUE));
     }
 
     @Test
@@ -208,6 +208,20 @@ class PenaltyTest {
 
         serve(market, 0).orThrow().close();
         serve(market.withWarrantyPercent(0), PRICE).orThrow().close();
+    }
+
+    @Test
+    void anOfferByHandRisksNoWarrantyWithoutALimit() {
+        RegisterOffer offer = new RegisterOffer(GOODS, "goods", PRICE, 0, Optional.empty());
+        seller.client.call(offer.withLossMax(50));
+        assertRefusedWith("lossMax", seller.client.submit(offer).join());
+        assertEquals(
+                50, rival.client.call(new ListCheapestOffers(GOODS)).getFirst().lossLeft());
+
+        seller.client.call(offer.withLossMax(Long.MAX_VALUE));
+        assertEquals(
+                Long.MAX_VALUE,
+                rival.client.call(new ListCheapestOffers(GOODS)).getFirst().lossLeft());
     }
 
     @Test

@@ -251,7 +251,7 @@ class PrivacyTest {
         seller.call(new Join("seller"));
         seller.call(new DefineType(
                 GOODS, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.HOUR_MICROS)));
-        seller.call(new RegisterOffer(GOODS, "goods", PRICE, 0, Optional.empty()));
+        seller.call(new RegisterOffer(GOODS, "goods", PRICE, 0, Optional.empty()).withLossMax(Long.MAX_VALUE));
         assertEquals(READERS, readersOf(new ListOffers(GOODS, Optional.empty())));
         List<String> opened =
                 listenersOf(MarketEvents.RequestOpened.class, seller.id().toHex());

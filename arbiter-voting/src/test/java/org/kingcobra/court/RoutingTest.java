@@ -55,7 +55,8 @@ class RoutingTest {
 
     private Trader seller(String name, long price, Duration frame) {
         Trader seller = court.seller(name, 100);
-        seller.client.call(new RegisterOffer(GOODS, "goods", price, micros(frame), Optional.empty()));
+        seller.client.call(
+                new RegisterOffer(GOODS, "goods", price, micros(frame), Optional.empty()).withLossMax(Long.MAX_VALUE));
         return seller;
     }
 

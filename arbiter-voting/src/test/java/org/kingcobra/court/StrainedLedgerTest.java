@@ -60,7 +60,7 @@ class StrainedLedgerTest {
         seller.call(new Join("sam"));
         seller.call(new DefineType(
                 GOODS, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.HOUR_MICROS)));
-        seller.call(new RegisterOffer(GOODS, "goods", price, 0, Optional.empty()));
+        seller.call(new RegisterOffer(GOODS, "goods", price, 0, Optional.empty()).withLossMax(Long.MAX_VALUE));
         return buyer.call(new Buy(GOODS, price, "order")).request();
     }
 
@@ -147,7 +147,7 @@ class StrainedLedgerTest {
         List.of(buyer, seller, next).forEach(client -> market.mint(client.id(), 1_000));
         RequestId request = order(PRICE);
         next.call(new Join("bob"));
-        next.call(new RegisterOffer(GOODS, "goods", PRICE, 0, Optional.empty()));
+        next.call(new RegisterOffer(GOODS, "goods", PRICE, 0, Optional.empty()).withLossMax(Long.MAX_VALUE));
         exhaustQuotas();
 
         seller.call(new DeclineRequest(request, "busy"));

@@ -152,7 +152,7 @@ class TradeProperties {
                 group.client("eve").call(new DefineType(type, "goods", Optional.empty(), terms));
                 seen.put(type, terms);
             }
-            bob.call(new RegisterOffer(SHOP, "goods", 10, 0, Optional.empty()));
+            bob.call(new RegisterOffer(SHOP, "goods", 10, 0, Optional.empty()).withLossMax(Long.MAX_VALUE));
             bob.call(new RegisterOffer(GIFTS, "goods", 0, 0, Optional.empty()));
         }
 

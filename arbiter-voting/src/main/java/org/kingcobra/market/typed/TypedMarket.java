@@ -14,7 +14,6 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.CourtCommands;
@@ -99,6 +98,7 @@ public final class TypedMarket {
     /**
      * A market in which the seller loses at most this amount in the disputes of each type. It sells only while its
      * lost and locked warranties stay within the amount. The group keeps the count of the lost ones across restarts.
+     * {@link Long#MAX_VALUE} stands for no limit.
      */
     public TypedMarket withLossMax(long amount) {
         return new TypedMarket(client, retryTimer, warrantyPercent, Optional.of(amount), concurrency);
@@ -190,12 +190,6 @@ public final class TypedMarket {
 
     private CompletableFuture<Answer<Client.Subscription>> offer(
             DefineType type, long price, Duration timeFrame, Seller.Handler handler, Litigant.Policy policy) {
-        if (lossMax.isEmpty() && type.terms().isDisputable() && price > 0 && !warrantyPercent.equals(Optional.of(0))) {
-            return CompletableFuture.completedFuture(Answer.refused(
-                    Statuses.of(MarketStatus.WARRANTY_NOT_COVERED),
-                    "the seller has no limit on its loss, so disputes could take all its money: call withLossMax before"
-                            + " serve, or pass --loss-max to sell"));
-        }
         long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
         return client.submit(new RegisterOffer(
                         type.type(), type.name(), price, micros, type.schema(), warrantyPercent, lossMax, type.sizes()))

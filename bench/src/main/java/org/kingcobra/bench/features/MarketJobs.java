@@ -49,7 +49,8 @@ final class MarketJobs {
         TypeId type = new TypeId(site.newNumber());
         Client seller = member(site);
         seller.call(new DefineType(type, "text" + type.number(), Optional.empty(), TERMS));
-        seller.call(new RegisterOffer(type, "text", PRICE, TIME_FRAME_MICROS, Optional.empty()));
+        seller.call(new RegisterOffer(type, "text", PRICE, TIME_FRAME_MICROS, Optional.empty())
+                .withLossMax(Long.MAX_VALUE));
         return () -> site.inParallel(size, number -> {
             RequestId order = door.call(new Buy(type, PRICE, TEXT)).request();
             seller.call(new Deliver(order, TEXT));

@@ -138,7 +138,7 @@ class ArbitrationIT {
         check("client --as authority mint 200 alice", "minted=...");
         check("client --as bob join Bob", "joined=...");
         check("client --as bob define 2 scans 3600 262144", "defined=scans");
-        check("client --as bob offer 2 scans 10 60", "offered=...");
+        check("client --as bob offer 2 scans 10 60 100", "offered=...");
         background.execute(() -> run("arbiter --as " + arbiters.replace(' ', ',') + " --judge ./judge.sh"));
         background.execute(() -> run("client --as bob --concurrency 2 --loss-max 100 sell 2 10 60 cat"));
 

@@ -41,7 +41,7 @@ final class HistorySample {
             alice --id=once send 33 bob
             bob join Bob
             bob define 1 translation 3600
-            bob offer 1 french 20 60
+            bob offer 1 french 20 60 500
             alice request 1 20 hello
             bob reply REQUEST bonjour
             alice accept REQUEST

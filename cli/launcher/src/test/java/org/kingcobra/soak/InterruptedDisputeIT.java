@@ -171,7 +171,8 @@ class InterruptedDisputeIT {
         long micros = TimeUnit.MICROSECONDS.convert(DEADLINE);
         TypeTerms terms = TypeTerms.NONE.withDisputeWindowMicros(micros);
         client("bob").call(new DefineType(GOODS, "goods", Optional.empty(), terms));
-        client("bob").call(new RegisterOffer(GOODS, "goods", PRICE, micros, Optional.empty()));
+        client("bob")
+                .call(new RegisterOffer(GOODS, "goods", PRICE, micros, Optional.empty()).withLossMax(Long.MAX_VALUE));
     }
 
     private RequestId deliver(String goods) {

@@ -46,7 +46,7 @@ final class FixtureWriter {
             acme alice call StartTicking
             bolt bob join Bob
             bolt bob define 1 translation 86400
-            bolt bob offer 1 german 15 3600
+            bolt bob offer 1 german 15 3600 500
             acme alice request 1 40 morning
             bolt bob reply REQUEST Abend
             acme alice dispute REQUEST

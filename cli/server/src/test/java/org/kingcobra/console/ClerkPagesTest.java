@@ -138,7 +138,8 @@ class ClerkPagesTest {
         frank.call(new Join("shop", Optional.of(5_000L)));
         acme.call(new DefineType(
                 GOODS, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.DAY_MICROS)));
-        frank.call(new RegisterOffer(GOODS, "goods", 250, MarketLimits.HOUR_MICROS, Optional.empty()));
+        frank.call(new RegisterOffer(GOODS, "goods", 250, MarketLimits.HOUR_MICROS, Optional.empty())
+                .withLossMax(Long.MAX_VALUE));
         String order = "a long order, ".repeat(10) + "the end";
         RequestId request = erin.call(new Buy(GOODS, 250, order, Optional.of(frank.id()), Optional.empty()))
                 .request();

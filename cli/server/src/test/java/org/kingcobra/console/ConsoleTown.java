@@ -144,7 +144,9 @@ public final class ConsoleTown {
     }
 
     public void offer(String seller) {
-        client(seller).call(new RegisterOffer(GOODS, "forecast", PRICE, micros(FRAME), Optional.empty()));
+        client(seller)
+                .call(new RegisterOffer(GOODS, "forecast", PRICE, micros(FRAME), Optional.empty())
+                        .withLossMax(Long.MAX_VALUE));
     }
 
     public RequestId order(String buyer, String seller) {

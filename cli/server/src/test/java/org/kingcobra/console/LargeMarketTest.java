@@ -226,11 +226,12 @@ class LargeMarketTest {
                 for (int type = 0; type < TYPES.size(); type++) {
                     answers.add(shops.get(i)
                             .submit(new RegisterOffer(
-                                    TYPES.get(type),
-                                    "goods",
-                                    prices.get(type),
-                                    MarketLimits.HOUR_MICROS,
-                                    Optional.empty())));
+                                            TYPES.get(type),
+                                            "goods",
+                                            prices.get(type),
+                                            MarketLimits.HOUR_MICROS,
+                                            Optional.empty())
+                                    .withLossMax(Long.MAX_VALUE)));
                 }
             }
             await(answers);

@@ -84,7 +84,8 @@ final class MarketAct {
                 seller -> participants
                         .client(seller)
                         .submit(new RegisterOffer(
-                                TYPE, NAME, PRICE, TimeUnit.MICROSECONDS.convert(TIME_FRAME), Optional.empty())));
+                                        TYPE, NAME, PRICE, TimeUnit.MICROSECONDS.convert(TIME_FRAME), Optional.empty())
+                                .withLossMax(Long.MAX_VALUE)));
     }
 
     /** @param start of the round, since the start of the demo */

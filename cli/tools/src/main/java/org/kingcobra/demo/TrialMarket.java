@@ -116,7 +116,8 @@ final class TrialMarket {
 
         Player offers(TypeId type, long price) {
             client.call(
-                    new RegisterOffer(type, "squares", price, TimeUnit.MICROSECONDS.convert(FRAME), Optional.empty()));
+                    new RegisterOffer(type, "squares", price, TimeUnit.MICROSECONDS.convert(FRAME), Optional.empty())
+                            .withLossMax(Long.MAX_VALUE));
             return this;
         }
 

@@ -147,8 +147,10 @@ class YearsOfBusinessIT {
         as("seller")
                 .call(new DefineType(
                         TYPE, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(HOUR_MICROS)));
-        as("seller").call(new RegisterOffer(TYPE, "goods", 500, 60_000_000, Optional.empty()));
-        as("spare").call(new RegisterOffer(TYPE, "goods", 501, 60_000_000, Optional.empty()));
+        as("seller")
+                .call(new RegisterOffer(TYPE, "goods", 500, 60_000_000, Optional.empty()).withLossMax(Long.MAX_VALUE));
+        as("spare")
+                .call(new RegisterOffer(TYPE, "goods", 501, 60_000_000, Optional.empty()).withLossMax(Long.MAX_VALUE));
         as("root").call(new LedgerCommands.DefineAsset("KC", key("root")));
         as("root").call(new LedgerCommands.MintAmount(100_000_000, key("root")).in("KC"));
         as("root").call(new ExchangeRequests.ListStock(new Stock("KC", 5, 10)));

@@ -31,7 +31,7 @@ enum Verb {
     DEFINE_ASSET("NAME ISSUER [DECIMALS] [CAP]", "define an asset"),
     REPLACE_ISSUER("NAME ISSUER", "give an asset another issuer"),
     DEFINE("TYPE NAME [WINDOW] [BYTES]", "define a service type, open to disputes for WINDOW seconds"),
-    OFFER("TYPE NAME PRICE SECONDS", "offer to deliver a service within SECONDS"),
+    OFFER("TYPE NAME PRICE SECONDS [LOSS_MAX]", "offer to deliver within SECONDS, and to lose at most LOSS_MAX"),
     OFFERS("TYPE", "list the offers of a type, cheapest first"),
     REQUEST("TYPE MAX_PRICE TEXT", "order from the cheapest available seller; pay into escrow"),
     REQUEST_FROM("WHO TYPE MAX TEXT", "order from one seller, for at most the price MAX"),

@@ -334,7 +334,10 @@ class TextClientTest {
                 authority mint 100 alice 10 => OK .*
                 bob join Bob => OK .*
                 bob define 1 translation 3600 => OK defined=translation
-                bob offer 1 french 20 60 => OK .*
+                bob offer 1 french 20 60 => REFUSED WARRANTY_NOT_COVERED .* LOSS_MAX .*
+                bob offer 1 french 20 60 -1 => INVALID expected a loss limit.*
+                bob offer 1 french 20 60 500 => OK .*
+                alice query market.ListCheapestOffers {"type":{"number":1}} => OK .*"lossLeft":"500".*
                 alice request 1 20 hello => OK .*
                 bob reply $R bonjour => OK in-escrow=20 asset=coin display="20 coin"
                 alice accept $R => OK accepted=$R

@@ -135,7 +135,8 @@ final class Commerce {
         for (int i = 0; i <= HOSTILE_SELLERS; i++) {
             merchants.demand(
                     i == 0 ? shop : traders.get(i - 1),
-                    new RegisterOffer(SHOP, "goods", SHOP_PRICE - i, ModelSales.HOUR_MICROS, Optional.empty()));
+                    new RegisterOffer(SHOP, "goods", SHOP_PRICE - i, ModelSales.HOUR_MICROS, Optional.empty())
+                            .withLossMax(Long.MAX_VALUE));
         }
         traders.forEach(sales::offer);
     }

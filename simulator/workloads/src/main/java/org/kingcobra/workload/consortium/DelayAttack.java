@@ -433,7 +433,9 @@ final class DelayAttack {
     private Identity newSeller(String party) {
         Identity key = newKey(party);
         demand(key, new Join("seller"));
-        demand(key, new RegisterOffer(TYPE, "report", PRICE, PERIOD_MICROS, Optional.empty()));
+        demand(
+                key,
+                new RegisterOffer(TYPE, "report", PRICE, PERIOD_MICROS, Optional.empty()).withLossMax(Long.MAX_VALUE));
         return key;
     }
 

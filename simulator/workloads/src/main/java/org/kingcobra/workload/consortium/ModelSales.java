@@ -188,6 +188,7 @@ final class ModelSales {
         long warranty = isDisputable(offer.type())
                 ? (offer.price() * offer.warrantyPercent().orElse(200) + 99) / 100
                 : 0;
+        unless(warranty == 0 || offer.lossMax().isPresent(), MarketStatus.WARRANTY_NOT_COVERED);
         Shelf shelf = new Shelf(offer.type(), seller);
         long lossLeft = Math.max(0, offer.lossMax().orElse(Long.MAX_VALUE) - losses.getOrDefault(shelf, 0L));
         unless(losses.getOrDefault(shelf, 0L) == 0 || warranty <= lossLeft, MarketStatus.WARRANTY_NOT_COVERED);

@@ -94,7 +94,10 @@ record TradeGenerator(CommerceClients merchants, List<Identity> traders, RandomS
     }
 
     void offer(Identity seller) {
-        offer(seller, anyType(), maybe((long) random.below(150)));
+        TypeId type = anyType();
+        long lossMax = random.below(150);
+        // Few offers lack the field, because it is required with a warranty.
+        offer(seller, type, maybe(lossMax).or(() -> lossMax < 20 ? Optional.empty() : Optional.of(Long.MAX_VALUE)));
     }
 
     private void offer(Identity seller, TypeId type, Optional<Long> lossMax) {

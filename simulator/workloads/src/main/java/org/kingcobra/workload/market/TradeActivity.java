@@ -83,7 +83,7 @@ final class TradeActivity extends Activity {
                         timeFrame,
                         Optional.empty(),
                         role.isRival() ? Optional.of(HIGH_WARRANTY_PERCENT) : Optional.empty(),
-                        Optional.empty()));
+                        Optional.of(Long.MAX_VALUE)));
         if (!orders.isEmpty()) {
             deliver();
         } else if (random.below(READINGS_MAX) == 0) {
