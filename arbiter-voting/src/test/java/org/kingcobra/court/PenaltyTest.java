@@ -31,6 +31,7 @@ import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.DefineType;
 import org.kingcobra.market.MarketCommands.Deliver;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.RequestId;
@@ -222,6 +223,23 @@ class PenaltyTest {
         assertEquals(
                 Long.MAX_VALUE,
                 rival.client.call(new ListCheapestOffers(GOODS)).getFirst().lossLeft());
+    }
+
+    @Test
+    void theLimitOfAWithdrawnOfferStillCoversItsOpenOrders() {
+        seller.stop();
+        seller.client.call(new RegisterOffer(GOODS, "goods", PRICE, 0, Optional.empty()).withLossMax(30));
+        RequestId first = rival.order(seller);
+        RequestId second = rival.order(seller);
+        seller.client.call(new WithdrawOffer(GOODS));
+
+        seller.reply(first, POOR);
+        assertRefused(MarketStatus.WARRANTY_NOT_COVERED, seller.client, new Deliver(second, "poor"));
+        seller.client.call(new Concede(rival.dispute(first)));
+        court.run();
+
+        assertRefused(MarketStatus.WARRANTY_NOT_COVERED, seller.client, new Deliver(second, "poor"));
+        assertEquals(980, seller.balance());
     }
 
     @Test

@@ -41,7 +41,7 @@ class OfferIndexMigrationTest {
     private final Client buyer = group.client("bob");
 
     private static OfferCatalog declare(Definition service) {
-        OfferCatalog catalog = new OfferCatalog(service, Asset.FIRST);
+        OfferCatalog catalog = new OfferCatalog(service, Asset.FIRST, (_, _) -> false);
         SellerSelector selector =
                 new SellerSelector(service, new RequestStore(service, new ReadAccess(ClientId.AUTHORITY)), catalog);
         service.command(Choose.class, (choose, call) -> {
