@@ -1,17 +1,23 @@
+import { sha256 as hash } from "@noble/hashes/sha2.js";
+import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
+
 export type Bytes = Uint8Array;
 
-export const utf8 = (text: string): Bytes => new TextEncoder().encode(text);
+const ENCODER = new TextEncoder();
+const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
+
+export const utf8 = (text: string): Bytes => ENCODER.encode(text);
 
 /** A leading byte order mark is part of the text. */
-export const textOf = (bytes: Bytes): string => new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
+export const textOf = (bytes: Bytes): string => DECODER.decode(bytes);
 
-export const hex = (bytes: Bytes): string => Array.from(bytes, byte => byte.toString(16).padStart(2, "0")).join("");
+export const hex = (bytes: Bytes): string => bytesToHex(bytes instanceof Uint8Array ? bytes : Uint8Array.from(bytes));
 
 export function fromHex(text: string): Bytes {
   if (typeof text !== "string" || text.length % 2 !== 0 || /[^0-9a-f]/i.test(text)) {
     throw new TypeError("expected pairs of hexadecimal digits");
   }
-  return Uint8Array.from(text.match(/../g) ?? [], pair => parseInt(pair, 16));
+  return hexToBytes(text);
 }
 
 export function concat(parts: Bytes[]): Uint8Array<ArrayBuffer> {
@@ -34,6 +40,5 @@ export function long(value: number | bigint | string): Bytes {
 /** A text after its length. */
 export const sized = (text: string): Bytes => concat([long(utf8(text).length), utf8(text)]);
 
-export async function sha256(...parts: Bytes[]): Promise<Bytes> {
-  return new Uint8Array(await crypto.subtle.digest("SHA-256", concat(parts)));
-}
+/** A receipt needs many hashes of a few bytes. Web Crypto would hand each to another thread, which costs far more. */
+export const sha256 = (...parts: Bytes[]): Bytes => hash(concat(parts));

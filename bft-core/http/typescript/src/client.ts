@@ -294,7 +294,7 @@ export class Client<Paths = unknown> {
   }
 
   async #sign(purpose: string, ...parts: Bytes[]): Promise<string> {
-    return hex(await signWith(this.#signer, await sha256(sized(purpose), fromHex(this.#trust.group), ...parts)));
+    return hex(await signWith(this.#signer, sha256(sized(purpose), fromHex(this.#trust.group), ...parts)));
   }
 
   async #read(query: Operation): Promise<Proven> {

@@ -1,6 +1,7 @@
 // The bytes that a caller signs (docs/internals/relay.md).
 import { type Bytes, concat, fromHex, hex, sha256, sized } from "./bytes.js";
 import { encode, record } from "./codec.js";
+import { verifies } from "./signature.js";
 
 /** An Ed25519 key. It may stay in a vault. A passkey is no signer, because it signs other bytes than those it is given. */
 export interface Signer {
@@ -28,8 +29,7 @@ export class NotSentError extends Error {
 export async function signWith(signer: Signer, message: Bytes): Promise<Bytes> {
   try {
     const signature = concat([await signer.sign(concat([message]))]);
-    const key = await crypto.subtle.importKey("raw", concat([fromHex(signer.id)]), "Ed25519", false, ["verify"]);
-    if (!(await crypto.subtle.verify("Ed25519", key, signature, concat([message])))) {
+    if (!(await verifies(signer.id, message, signature))) {
       throw new TypeError("expected an Ed25519 signature of exactly the given bytes, by the key that the signer's id names");
     }
     return signature;
@@ -131,5 +131,5 @@ export async function seal(
   const deadlineMicros = service === CORE ? 0 : agreedMicros + ENVELOPE_LIFETIME_MICROS;
   const fields = { group, client: signer.id, firstOperation: number, floor: number, operations: [operation], instance };
   const body = encode(BODY, { ...fields, repliers: "", deadlineMicros });
-  return encode(SIGNED, { body, signature: await signWith(signer, await sha256(sized("kingcobra envelope 1"), body)) });
+  return encode(SIGNED, { body, signature: await signWith(signer, sha256(sized("kingcobra envelope 1"), body)) });
 }

@@ -54,6 +54,7 @@ const attacks = {
 const page = () => `<!doctype html>
 <script type="importmap">{ "imports": {
   "cborg": "/node_modules/cborg/cborg.js",
+  "@noble/hashes/": "/node_modules/@noble/hashes/",
   "@bufbuild/protobuf/wire": "/node_modules/@bufbuild/protobuf/dist/esm/wire/index.js" } }</script>
 <script type="module">
   const report = body => fetch("/report", { method: "POST", body });

@@ -8,8 +8,10 @@ import { concat, fromHex, hex, sha256 } from "../dist/bytes.js";
 import { Client, NoAnswerError, NotSentError, signerOf } from "../dist/client.js";
 import { decode, encode, record } from "../dist/codec.js";
 import { ASK_TIME, EXECUTE_ONCE, named, once, orderedRead, seal, signerFromPem } from "../dist/envelope.js";
+import { Gateway } from "../dist/gateway.js";
 import { hashesFor } from "../dist/omitted.js";
 import { InvalidReceiptError, ReceiptCheck, pagesOf, rootOf } from "../dist/receipt.js";
+import { ReplicaSignatures } from "../dist/signature.js";
 import { entryOf, typesOf } from "../dist/trust.js";
 
 const vectors = JSON.parse(readFileSync(new URL("../vectors.json", import.meta.url)));
@@ -173,6 +175,38 @@ test("no byte of a receipt can be changed", async () => {
   for (let at = 0; at < file.length; at++) {
     await assert.rejects(verify(file.with(at, file[at] ^ 1)), InvalidReceiptError, `byte ${at}`);
   }
+});
+
+test("a signature is verified once for all receipts, and no other passes in its place", async t => {
+  const [check, file] = [new ReceiptCheck(trust), fileOf("a quorum")];
+  await verify(file);
+  const calls = ["verify", "importKey", "digest"].map(name => t.mock.method(crypto.subtle, name).mock);
+  await Promise.all(Array.from({ length: 5 }, () => verify(file, check)));
+  assert.deepEqual(calls.map(mock => mock.callCount()), [3, 0, 0]);
+  for (let at = 0; at < file.length; at++) {
+    await assert.rejects(verify(file.with(at, file[at] ^ 1), check), InvalidReceiptError, `byte ${at}`);
+  }
+});
+
+test("a gateway cannot make a client keep more than 256 verdicts", async t => {
+  const signatures = new ReplicaSignatures();
+  const signature = await signer.sign(Uint8Array.of(0, 0));
+  const checks = t.mock.method(crypto.subtle, "verify").mock;
+  for (const number of [...Array(257).keys(), 256, 1, 0]) {
+    assert.equal(await signatures.isSigned(signer.id, Uint8Array.of(number >> 8, number), signature), number === 0);
+  }
+  assert.equal(checks.callCount(), 258);
+});
+
+test("a client has 16 calls in flight, as many as a relay carries for a key", async t => {
+  const held = Promise.withResolvers();
+  const requests = t.mock.method(globalThis, "fetch", () => held.promise.then(() => new Response("", { status: 400 }))).mock;
+  const gateway = new Gateway(new URL("http://unused.invalid"), trust, signer);
+  const calls = Promise.allSettled(Array.from({ length: 20 }, () => gateway.order(ASK_TIME, 5_000)));
+  assert.equal(requests.callCount(), 16);
+  held.resolve();
+  await calls;
+  assert.equal(requests.callCount(), 20);
 });
 
 // Java accepts the valid vectors, so a client that returns exactly their bytes returns a valid receipt.
