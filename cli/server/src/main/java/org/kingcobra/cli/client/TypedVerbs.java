@@ -1,9 +1,15 @@
 package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Ticker;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +36,7 @@ import org.kingcobra.bft.schema.ApiSchema.Kind;
 import org.kingcobra.bft.schema.ApiSchema.Label;
 import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.ProtoFile;
+import org.kingcobra.http.internal.HttpApi;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.http.internal.JsonEncoder;
 import org.kingcobra.http.internal.MoneyFields;
@@ -41,16 +48,38 @@ final class TypedVerbs {
     private final MoneyFields money;
     private volatile @Nullable ApiSchema known;
 
+    /** It has one key. Reading the schema costs several times as much as a call, so a gateway's calls share it. */
+    private final LoadingCache<Boolean, ApiSchema> recent;
+
     TypedVerbs(Client client, AddressBook names) {
+        this(client, names, Ticker.systemTicker());
+    }
+
+    TypedVerbs(Client client, AddressBook names, Ticker clock) {
         this.client = client;
         this.names = names;
         this.money = new MoneyFields(client);
+        this.recent = CacheBuilder.newBuilder()
+                .ticker(clock)
+                .expireAfterWrite(HttpApi.SCHEMA_LIFETIME)
+                .build(CacheLoader.from(this::read));
     }
 
     /** Answers a query. The plan of a command has the command's name as its text. */
     Interpreter.Plan call(List<String> words, boolean allowsCommands) {
+        ApiSchema earlier = recent.getIfPresent(true);
+        if (earlier == null) {
+            return call(recent(), words, allowsCommands);
+        }
+        try {
+            return call(earlier, words, allowsCommands);
+        } catch (IllegalArgumentException e) {
+            return call(ask(), words, allowsCommands); // The group may have switched to a later version.
+        }
+    }
+
+    private Interpreter.Plan call(ApiSchema schema, List<String> words, boolean allowsCommands) {
         String name = words.get(0);
-        ApiSchema schema = ask();
         Entry entry = find(schema, name, /* isEvent= */ false);
         checkArgument(
                 allowsCommands || entry.kind() == Kind.QUERY,
@@ -171,7 +200,21 @@ final class TypedVerbs {
         return ProtoFile.print(ask(), ProtoFile.DEFAULT_PACKAGE);
     }
 
+    private ApiSchema recent() {
+        try {
+            return recent.getUnchecked(true);
+        } catch (UncheckedExecutionException e) {
+            throw (RuntimeException) requireNonNull(e.getCause());
+        }
+    }
+
     private ApiSchema ask() {
+        ApiSchema schema = read();
+        recent.put(true, schema);
+        return schema;
+    }
+
+    private ApiSchema read() {
         try {
             ApiSchema schema = Describe.ask(client);
             known = schema;
