@@ -1,5 +1,7 @@
 package org.kingcobra.cli.client;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import jakarta.jms.Destination;
@@ -8,6 +10,8 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.apache.qpid.jms.JmsDestination;
 import org.apache.qpid.jms.JmsOperationTimedOutException;
@@ -20,6 +24,9 @@ final class BrokerReplies {
     /** How long an address is skipped after it has not taken a reply in time. */
     private static final Duration SKIP_PERIOD = Duration.ofSeconds(30);
 
+    /** The most reply addresses whose producers stay open. */
+    static final int PRODUCERS_MAX = 16;
+
     private final Session session;
     private final MessageProducer shared;
     private final String sharedName;
@@ -28,6 +35,9 @@ final class BrokerReplies {
     /** Each entry has cost a timeout, so there are only a few. */
     private final Cache<Destination, Boolean> full =
             CacheBuilder.newBuilder().expireAfterWrite(SKIP_PERIOD).build();
+
+    /** Opening and closing a producer takes two round trips to the broker. The least recently used one is first. */
+    private final SequencedMap<Destination, MessageProducer> producers = new LinkedHashMap<>();
 
     /** @param sharedName the queue for replies that have no other address */
     BrokerReplies(Session session, String sharedName, Consumer<String> log) throws JMSException {
@@ -57,8 +67,8 @@ final class BrokerReplies {
         if (isFull(sender)) {
             return false;
         }
-        try (MessageProducer producer = session.createProducer(sender)) {
-            producer.send(reply);
+        try {
+            sendWithProducer(sender, reply);
             return true;
         } catch (JMSException e) { // ActiveMQ reports a deleted temporary queue as an internal error.
             if (e instanceof JmsOperationTimedOutException) {
@@ -66,6 +76,43 @@ final class BrokerReplies {
             }
             log.accept(SafeText.line("a reply for " + sender + " goes to " + sharedName + " after " + e));
             return false;
+        }
+    }
+
+    /** The queue of a kept producer may have been deleted. Only a new producer shows whether the address is gone. */
+    private void sendWithProducer(Destination sender, Message reply) throws JMSException {
+        MessageProducer kept = producers.remove(sender);
+        MessageProducer producer = kept == null ? session.createProducer(sender) : kept;
+        try {
+            producer.send(reply);
+        } catch (JMSException e) {
+            close(producer);
+            if (kept == null || e instanceof JmsOperationTimedOutException) {
+                throw e;
+            }
+            sendWithProducer(sender, reply);
+            return;
+        }
+        producers.put(sender, producer);
+        closeProducersBeyond(PRODUCERS_MAX);
+    }
+
+    /** Called when no request is waiting, because an open producer can keep a broker from deleting an unused queue. */
+    void closeProducers() {
+        closeProducersBeyond(0);
+    }
+
+    private void closeProducersBeyond(int count) {
+        while (producers.size() > count) {
+            close(requireNonNull(producers.pollFirstEntry()).getValue());
+        }
+    }
+
+    private void close(MessageProducer producer) {
+        try {
+            producer.close();
+        } catch (JMSException e) {
+            log.accept(SafeText.line("the producer of a reply address did not close: " + e));
         }
     }
 

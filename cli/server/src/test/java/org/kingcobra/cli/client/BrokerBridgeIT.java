@@ -2,12 +2,19 @@ package org.kingcobra.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import jakarta.jms.TemporaryQueue;
+import jakarta.jms.TextMessage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,12 +22,16 @@ import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.qpid.jms.JmsMessageProducer;
+import org.apache.qpid.jms.JmsTemporaryQueue;
 import org.apache.qpid.protonj2.client.Connection;
 import org.apache.qpid.protonj2.client.Delivery;
 import org.apache.qpid.protonj2.client.Message;
 import org.apache.qpid.protonj2.client.Receiver;
 import org.apache.qpid.protonj2.client.Sender;
 import org.apache.qpid.protonj2.client.exceptions.ClientException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +121,66 @@ class BrokerBridgeIT {
         try (bridge) {
             assertEquals("REPLY:other OK 0", next(caller.openReceiver("mine")));
             assertTrue(log.get(log.size() - 1).startsWith("REPLY:11 is dropped, because small.replies is full"));
+        }
+    }
+
+    /** Sends the reply to a request with this reply address. */
+    private static void reply(BrokerReplies replies, Session session, Destination address) throws JMSException {
+        TextMessage request = session.createTextMessage();
+        request.setJMSReplyTo(address);
+        replies.send(request, "REPLY:1 OK");
+    }
+
+    private jakarta.jms.Connection connect() throws JMSException {
+        return BrokerBridge.amqp("amqp://127.0.0.1:" + port, null, null).connect();
+    }
+
+    @Test
+    void repliesToOneAddressShareAProducerAndOnlyAFewStayOpen() throws JMSException {
+        try (jakarta.jms.Connection connection = connect()) {
+            Session real = connection.createSession();
+            List<JmsMessageProducer> opened = new ArrayList<>();
+            Session session = Reflection.newProxy(Session.class, (_, method, arguments) -> {
+                Object result = method.invoke(real, arguments);
+                if (result instanceof JmsMessageProducer producer) {
+                    opened.add(producer);
+                }
+                return result;
+            });
+            BrokerReplies replies = new BrokerReplies(session, "shared", log::add);
+            opened.clear();
+            for (int i = 0; i < 5; i++) {
+                reply(replies, session, session.createQueue("mine"));
+            }
+            assertEquals(1, opened.size());
+            for (int i = 0; i < BrokerReplies.PRODUCERS_MAX; i++) {
+                reply(replies, session, session.createQueue("other" + i));
+            }
+            assertThrows(JMSException.class, opened.getFirst()::getDestination);
+            assertEquals(session.createQueue("other0"), opened.get(1).getDestination());
+            replies.closeProducers();
+            opened.forEach(producer -> assertThrows(JMSException.class, producer::getDestination));
+            assertEquals(List.of(), log);
+        }
+    }
+
+    @Test
+    void aReplyGoesToTheSharedQueueIfItsAddressWasDeletedAfterAnEarlierReply() throws JMSException, ClientException {
+        try (jakarta.jms.Connection connection = connect();
+                jakarta.jms.Connection owner = connect()) {
+            Session session = connection.createSession();
+            BrokerReplies replies = new BrokerReplies(session, "shared", log::add);
+            TemporaryQueue temporary = owner.createSession().createTemporaryQueue();
+            Destination address = new JmsTemporaryQueue(temporary.getQueueName());
+            reply(replies, session, address);
+            assertEquals(List.of(), log);
+            temporary.delete();
+            Awaitility.await()
+                    .until(() -> broker.getBroker().getDestinationMap().keySet().stream()
+                            .noneMatch(ActiveMQDestination::isTemporary));
+            reply(replies, session, address);
+            assertEquals(1, log.size(), log.toString());
+            assertEquals("REPLY:1 OK", next(caller.openReceiver("shared")));
         }
     }
 
