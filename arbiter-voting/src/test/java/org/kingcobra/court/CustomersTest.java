@@ -88,7 +88,7 @@ class CustomersTest {
     private int serial;
 
     CustomersTest() {
-        group.unwrap(BatchExecutor.class).storage().limitTo(4 << 20);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(4 << 20);
         group.advanceTo(Instant.parse("2030-01-01T00:00:00Z"));
         for (String party : PARTIES) {
             new GroupAuthority(group.client(party)).permit(identity(party + " page"));
@@ -194,7 +194,7 @@ class CustomersTest {
         RequestId accepted = delivered();
         RequestId disputed = delivered();
         RequestId open = buyer.call(new Buy(REPORT, 10, "a report")).request();
-        group.unwrap(BatchExecutor.class).storage().limitTo(1);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(1);
         assertTrue(use(Resource.ORDERS, "buyer").is(CoreStatus.STORAGE_QUOTA_EXHAUSTED));
 
         RequestIds.call(seller, "deliver", new Deliver(open, "goods"));
@@ -207,7 +207,7 @@ class CustomersTest {
     @Test
     void aClientAboveItsShareDeletesADisputableType() {
         seller.call(new WithdrawOffer(REPORT));
-        group.unwrap(BatchExecutor.class).storage().limitTo(1);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(1);
 
         seller.call(new DeleteType(REPORT));
     }

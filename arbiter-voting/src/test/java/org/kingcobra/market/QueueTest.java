@@ -260,7 +260,8 @@ class QueueTest {
 
     @Test
     void aLongQueueIsDeletedGraduallyAndItsSuccessorSeesNothingOfIt() {
-        StorageBudget storage = bench.harness.unwrap(BatchExecutor.class).storage();
+        StorageBudget storage =
+                bench.harness.unwrap(BatchExecutor.class).state().storage();
         long before = storage.usedBytes();
         fill(3_000);
         claimAll();

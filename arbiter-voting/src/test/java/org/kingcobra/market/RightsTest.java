@@ -107,8 +107,8 @@ class RightsTest {
                     .forEach(request ->
                             allowed.add(!client.submit(request).join().is(MarketStatus.RIGHT_NOT_GRANTED)));
             eventsOf(right)
-                    .forEach(topic ->
-                            allowed.add(group.unwrap(BatchExecutor.class).mayRead(client.id(), topic)));
+                    .forEach(topic -> allowed.add(
+                            group.unwrap(BatchExecutor.class).state().mayRead(client.id(), topic)));
             assertEquals(1, allowed.stream().distinct().count(), right + ": " + allowed);
             if (allowed.get(0)) {
                 rights.add(right);
@@ -252,6 +252,7 @@ class RightsTest {
         assertRefused(MarketStatus.NAME_TAKEN, ben, new CreateQueue("jobs"));
         assertRefused(MarketStatus.NAME_TAKEN, ben, new CreateTopic("jobs"));
         assertFalse(group.unwrap(BatchExecutor.class)
+                .state()
                 .mayRead(ben.id(), eventsOf(Right.SUBSCRIBE).get(0)));
         Client worker = staff("acme", "worker");
         worker.call(new CreateQueue("jobs"));

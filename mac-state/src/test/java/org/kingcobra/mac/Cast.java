@@ -149,7 +149,7 @@ final class Cast {
     }
 
     StorageBudget storage() {
-        return harness.unwrap(BatchExecutor.class).storage();
+        return harness.unwrap(BatchExecutor.class).state().storage();
     }
 
     void fund(Identity receiver, long amount) {

@@ -168,7 +168,11 @@ class MintTest {
         Cast next = new Cast(CONFIGURATION);
         next.harness
                 .unwrap(BatchExecutor.class)
-                .restore(old.handOver(ServiceHarness.genesis(), old.rules(), old.sequence() + 1, 1_000));
+                .restore(old.handOver(
+                        ServiceHarness.genesis(),
+                        old.state().rules(),
+                        old.state().sequence() + 1,
+                        1_000));
         EscrowId lost = cast.viaShop(ALICE, hold).escrow();
 
         Run afterwards = next.script(call -> {

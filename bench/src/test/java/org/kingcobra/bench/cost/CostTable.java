@@ -119,6 +119,7 @@ public final class CostTable {
 
     private static ByteString envelope(ServiceHarness replica, ServiceCosts.Asked asked) {
         long first = replica.unwrap(BatchExecutor.class)
+                .state()
                 .firstFreeOperation(asked.client().id());
         List<RequestedOperation> operations = asked.commands().stream()
                 .map(payload -> new RequestedOperation(asked.service(), payload))

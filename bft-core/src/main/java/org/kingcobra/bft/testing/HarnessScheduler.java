@@ -108,8 +108,8 @@ final class HarnessScheduler {
             due.action().run();
             return;
         }
-        long untilTimerMicros =
-                LongMath.saturatedSubtract(harness.unwrap(BatchExecutor.class).nextDueMicros(), epochMicros());
+        long untilTimerMicros = LongMath.saturatedSubtract(
+                harness.unwrap(BatchExecutor.class).state().nextDueMicros(), epochMicros());
         long stepMicros = Math.min(nextMicros - nowMicros, Math.max(TICK_MICROS, untilTimerMicros));
         nowMicros += stepMicros;
         lagMicros += stepMicros;

@@ -10,13 +10,13 @@ import org.kingcobra.bft.model.ClientId;
 record RestartedReplica(BatchExecutor original, BatchExecutor restored) {
     void repeat(DecidedBatch batch) {
         restored.apply(batch);
-        require(restored.chainHead().equals(original.chainHead()), "has a different answer or event");
-        require(restored.stateRoots().equals(original.stateRoots()), "has another state");
+        require(restored.state().chainHead().equals(original.state().chainHead()), "has a different answer or event");
+        require(restored.state().stateRoots().equals(original.state().stateRoots()), "has another state");
     }
 
     void repeat(ClientId reader, RequestedOperation query, Reply expected) {
         require(
-                restored.read(reader, query.service(), query.payload()).equals(expected),
+                restored.state().read(reader, query.service(), query.payload()).equals(expected),
                 "has a different answer to this query");
     }
 

@@ -50,9 +50,17 @@ class MixedProvidersTest {
                         .size())
                 .toList();
         assertEquals(
-                1, executors.stream().map(BatchExecutor::chainHead).distinct().count());
+                1,
+                executors.stream()
+                        .map(each -> each.state().chainHead())
+                        .distinct()
+                        .count());
         assertEquals(
-                1, executors.stream().map(BatchExecutor::stateRoots).distinct().count());
+                1,
+                executors.stream()
+                        .map(each -> each.state().stateRoots())
+                        .distinct()
+                        .count());
         assertEquals(1, executed.get(0)); // the one without torsion
     }
 

@@ -126,7 +126,7 @@ class TombstonesTest {
     void aKeyOfAnOpenGroupSustainsItsRateForThirtyDays() {
         group = ServiceHarness.with(COUNTER);
         long storageBytes = ((long) GroupConfig.Rules.defaults().storedMebibytesMax() << 20) / DAY.toSeconds();
-        group.unwrap(BatchExecutor.class).storage().limitTo(storageBytes);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(storageBytes);
         group.advanceTo(Instant.parse("2030-01-01T00:00:00Z"));
         Client key = group.client("key");
         assertEquals("DONE", status(key, "payment", 1));

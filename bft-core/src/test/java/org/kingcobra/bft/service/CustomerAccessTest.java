@@ -93,7 +93,7 @@ class CustomerAccessTest {
                 && String.valueOf(refusal.getMessage()).contains("service.publicly().query"));
         assertEquals(List.of(8L, 7L), List.of(ada.call(new OpeningHours()), ada.call(new Summary())));
         assertEquals(List.of(0, 1), List.of(countOf(Booked.class, ada), countOf(Opened.class, ada)));
-        assertFalse(group.unwrap(BatchExecutor.class).mayRead(ada.id(), NamedRequest.topic(Booked.class, "")));
+        assertFalse(group.unwrap(BatchExecutor.class).state().mayRead(ada.id(), NamedRequest.topic(Booked.class, "")));
         try (var follower = EventFollower.of(ada, "clinic", "", Booked.class)) {
             follower.seek(EventPosition.START);
             String message = String.valueOf(

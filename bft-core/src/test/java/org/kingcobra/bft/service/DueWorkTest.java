@@ -185,10 +185,12 @@ class DueWorkTest {
                 .expectingFailures();
         harness.advance(Duration.ofSeconds(10));
         BatchExecutor executor = harness.unwrap(BatchExecutor.class);
-        assertEquals(List.of(new QueueHead("owner", 15_000_000, "Flood", 4)), executor.queueHeads());
+        assertEquals(
+                List.of(new QueueHead("owner", 15_000_000, "Flood", 4)),
+                executor.state().queueHeads());
         assertEquals("owner", harness.failures().get(0).service());
         harness.advance(Duration.ofSeconds(5));
-        assertEquals(List.of(), executor.queueHeads());
+        assertEquals(List.of(), executor.state().queueHeads());
     }
 
     @Test

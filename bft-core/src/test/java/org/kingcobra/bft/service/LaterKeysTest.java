@@ -181,9 +181,10 @@ class LaterKeysTest {
     }
 
     private long stepsOfCounting(ClientId id) {
-        BatchExecutor state = group.unwrap(BatchExecutor.class);
-        state.read(BEN, NamedRequest.TAG, NamedRequest.payloadOf(new Count(Collections.nCopies(10, id))))
+        BatchExecutor executor = group.unwrap(BatchExecutor.class);
+        executor.state()
+                .read(BEN, NamedRequest.TAG, NamedRequest.payloadOf(new Count(Collections.nCopies(10, id))))
                 .orThrow();
-        return state.readSteps();
+        return executor.state().readSteps();
     }
 }

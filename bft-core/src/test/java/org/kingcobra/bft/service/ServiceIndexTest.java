@@ -419,7 +419,7 @@ class ServiceIndexTest {
     }
 
     private long storedBytes() {
-        return harness.unwrap(BatchExecutor.class).mapUsage().stream()
+        return harness.unwrap(BatchExecutor.class).state().mapUsage().stream()
                 .flatMap(List::stream)
                 .mapToLong(RunMap.RangeUsage::liveBytes)
                 .sum();

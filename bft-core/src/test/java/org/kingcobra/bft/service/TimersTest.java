@@ -247,7 +247,11 @@ class TimersTest {
             group.advance(Duration.ofMinutes(10));
             assertEquals(
                     failures,
-                    group.unwrap(BatchExecutor.class).queueHeads().get(0).failures());
+                    group.unwrap(BatchExecutor.class)
+                            .state()
+                            .queueHeads()
+                            .get(0)
+                            .failures());
         }
     }
 

@@ -31,6 +31,7 @@ class BoundedStateTest {
     private static long storedBytes(FusionRig rig) {
         return requireNonNull(rig.harness
                         .unwrap(BatchExecutor.class)
+                        .state()
                         .storage()
                         .usage()
                         .get(FusionService.NAME))

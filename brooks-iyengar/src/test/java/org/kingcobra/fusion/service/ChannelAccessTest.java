@@ -45,7 +45,9 @@ class ChannelAccessTest {
                         new GetChannel("hall"), new GetSensors("hall"), new GetLatest("hall", 1, Optional.empty()))
                 .map(query -> reader.submit(query).join().isDone());
         Stream<Boolean> events = Stream.of(ClosedRound.class, AlarmRaised.class)
-                .map(type -> group.unwrap(BatchExecutor.class).mayRead(reader.id(), NamedRequest.topic(type, "hall")));
+                .map(type -> group.unwrap(BatchExecutor.class)
+                        .state()
+                        .mayRead(reader.id(), NamedRequest.topic(type, "hall")));
         return Stream.concat(queries, events).collect(Collectors.toSet());
     }
 

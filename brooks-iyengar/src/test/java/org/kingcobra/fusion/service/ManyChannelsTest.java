@@ -66,7 +66,8 @@ class ManyChannelsTest {
             action.run();
             return batches.stream()
                     .map(batch -> batch.stream().map(ByteString::toByteArray).toList())
-                    .mapToLong(batch -> copy.apply(DecidedBatch.wrapping(copy.sequence() + 1, batch))
+                    .mapToLong(batch -> copy.apply(
+                                    DecidedBatch.wrapping(copy.state().sequence() + 1, batch))
                             .steps())
                     .sum();
         }

@@ -173,7 +173,7 @@ class OwnershipTest {
         former.call(new InFleet());
         parties.client("acme").call(new CreateChannel("hall", rules));
         Service fusion = requireNonNull(
-                parties.unwrap(BatchExecutor.class).activeServices().get(FusionService.NAME));
+                parties.unwrap(BatchExecutor.class).state().activeServices().get(FusionService.NAME));
         List<StateEntry> kept = StateEntry.allOf(fusion).toList();
         for (String name : List.of("attic", "room")) {
             former.call(new CreateChannel(name, rules));

@@ -213,7 +213,7 @@ class RoundsTest {
     @Test
     void oldResultsDoNotFillTheQuotaOfTheirOwner() {
         FusionRig rig = FusionRig.of(1, 0);
-        rig.harness.unwrap(BatchExecutor.class).storage().limitTo(60_000);
+        rig.harness.unwrap(BatchExecutor.class).state().storage().limitTo(60_000);
 
         for (long round = 0; round < 400; round++) {
             FusionRig.assertAccepted(rig.submit(1, round, 1, 2));

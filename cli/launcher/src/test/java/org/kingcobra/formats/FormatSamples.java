@@ -204,7 +204,7 @@ final class FormatSamples {
     }
 
     static BatchOutcome execute(BatchExecutor executor, ByteString envelope) {
-        return executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
+        return executor.apply(DecidedBatch.wrapping(executor.state().sequence() + 1, List.of(envelope.toByteArray())));
     }
 
     static StateImage state() {

@@ -252,7 +252,7 @@ public enum FuzzTarget {
         BatchExecutor executor = FormatSamples.executor();
         FormatSamples.execute(executor, FormatSamples.ENVELOPE);
         BatchOutcome execution = FormatSamples.execute(executor, FormatSamples.envelope(service, payload, 2));
-        var _ = executor.read(service, payload);
+        var _ = executor.state().read(service, payload);
         Stream.concat(execution.failures().stream(), executor.takeFailures().stream())
                 .forEach(failure -> {
                     throw new AssertionError(failure.service() + " has thrown", failure.thrown());

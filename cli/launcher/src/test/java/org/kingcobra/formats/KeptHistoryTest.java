@@ -66,7 +66,7 @@ class KeptHistoryTest {
                 batches,
                 batch -> batch.sequence() + " " + batch.steps() + " "
                         + batch.checksums().values()));
-        end.stateRoots().forEach((service, root) -> lines.add(service + " " + root));
+        end.state().stateRoots().forEach((service, root) -> lines.add(service + " " + root));
         return lines;
     }
 }

@@ -55,7 +55,7 @@ class ShareSectionTest {
             service.action(Store.class, (store, call) -> files.put(call.nextId(), "x".repeat(store.characters())));
             return files;
         }));
-        group.unwrap(BatchExecutor.class).storage().limitTo(MIB);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(MIB);
         Client client = group.client("anybody");
         group.advance(Duration.ofSeconds(1));
         assertFalse(page(client).contains("class='warning "));

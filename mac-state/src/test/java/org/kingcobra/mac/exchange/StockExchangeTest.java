@@ -143,7 +143,7 @@ class StockExchangeTest {
     void aSellerAboveItsShareCancelsAnOrderForAllItsShares() {
         open(9, 9);
         long order = done(sell(ISSUER, 5, 1_000)).order().id();
-        replica.unwrap(BatchExecutor.class).storage().limitTo(1);
+        replica.unwrap(BatchExecutor.class).state().storage().limitTo(1);
 
         done(as(ISSUER).submit(new CancelOrder(order)));
     }

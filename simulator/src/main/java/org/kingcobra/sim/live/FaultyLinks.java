@@ -332,7 +332,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public long freshOperation() {
-            return core().firstFreeOperation(identity().id());
+            return core().state().firstFreeOperation(identity().id());
         }
 
         @Override
@@ -345,7 +345,7 @@ final class FaultyLinks implements AutoCloseable {
                     () -> Identities.generate().id());
             RequestedOperation command = new RequestedOperation(
                     CoreRequests.TAG, generator.any(identity(), core).toByteString());
-            long number = core.firstFreeOperation(identity().id());
+            long number = core.state().firstFreeOperation(identity().id());
             return Optional.of(new EnvelopeSigner(group(), identity()).sign(number, number, List.of(command)));
         }
 

@@ -71,7 +71,7 @@ final class OracleAndReplica {
     }
 
     void execute(List<ByteString> envelopes) {
-        DecidedBatch batch = new DecidedBatch(oracle.executor().sequence() + 1, envelopes);
+        DecidedBatch batch = new DecidedBatch(oracle.executor().state().sequence() + 1, envelopes);
         Optional<BatchOutcome> expected = oracle.hasFailed() ? Optional.empty() : oracle.apply(batch);
         if (oracle.hasFailed() || replica == null) {
             return;
@@ -109,7 +109,7 @@ final class OracleAndReplica {
     Reply read(ClientId reader, RequestedOperation query) {
         Reply expected = oracle.read(oracle.executor(), reader, query);
         oracle.checkRead(oracle.executor(), reader, query, expected);
-        Reply actual = replica == null ? expected : replica.read(reader, query.service(), query.payload());
+        Reply actual = replica == null ? expected : replica.state().read(reader, query.service(), query.payload());
         if (!actual.equals(expected)) {
             diverged(Optional.of(oracle.wrongRead(reader, query, actual, expected)));
         }
@@ -119,13 +119,15 @@ final class OracleAndReplica {
     void compareStates() {
         if (!oracle.hasFailed()
                 && replica != null
-                && !replica.stateRoots().equals(oracle.executor().stateRoots())) {
+                && !replica.state()
+                        .stateRoots()
+                        .equals(oracle.executor().state().stateRoots())) {
             diverged(Optional.empty());
         }
     }
 
     private void diverged(Optional<String> answer) {
-        oracle.diverged(answer, oracle.executor(), replica(), Violation.NOWHERE);
+        oracle.diverged(answer, oracle.executor().state(), replica().state(), Violation.NOWHERE);
     }
 
     void restart() {

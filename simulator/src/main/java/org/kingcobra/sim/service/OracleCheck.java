@@ -75,30 +75,34 @@ final class OracleCheck implements Check {
 
     private void onExecuted(SimEvent.Executed event) {
         if (firstState == null) {
-            oracle.start(event.executor().rules());
+            oracle.start(event.executor().state().rules());
             firstState = oracle.executor().snapshot();
         }
         BatchExecutor alone = oracle.executor();
-        if (event.sequence() > alone.sequence()) {
+        if (event.sequence() > alone.state().sequence()) {
             pending.putIfAbsent(event.sequence(), event.envelopes());
         }
-        while (!oracle.hasFailed() && pending.containsKey(alone.sequence() + 1)) {
-            long next = alone.sequence() + 1;
+        while (!oracle.hasFailed() && pending.containsKey(alone.state().sequence() + 1)) {
+            long next = alone.state().sequence() + 1;
             oracle.apply(new DecidedBatch(next, requireNonNull(pending.remove(next))))
-                    .ifPresent(execution ->
-                            outcomes.put(next, new Outcome(execution, alone.stateRoots(), alone.snapshot())));
+                    .ifPresent(execution -> outcomes.put(
+                            next, new Outcome(execution, alone.state().stateRoots(), alone.snapshot())));
         }
         Outcome expected = outcomes.get(event.sequence());
         if (!oracle.hasFailed() && expected != null) {
             Optional<String> answer = oracle.transcript().firstDifference(expected.execution(), event.execution());
-            if (answer.isPresent() || !event.executor().stateRoots().equals(expected.roots())) {
-                oracle.diverged(answer, oracleAfter(event.sequence()), event.executor(), event.replicaId());
+            if (answer.isPresent() || !event.executor().state().stateRoots().equals(expected.roots())) {
+                oracle.diverged(
+                        answer,
+                        oracleAfter(event.sequence()).state(),
+                        event.executor().state(),
+                        event.replicaId());
             }
         }
     }
 
     private BatchExecutor oracleAfter(long sequence) {
-        if (sequence == oracle.executor().sequence()) {
+        if (sequence == oracle.executor().state().sequence()) {
             return oracle.executor();
         }
         return oracle.restore(
@@ -115,7 +119,7 @@ final class OracleCheck implements Check {
             return;
         }
         Reply newest = null;
-        for (long sequence = oracle.executor().sequence(); sequence >= oldest; sequence--) {
+        for (long sequence = oracle.executor().state().sequence(); sequence >= oldest; sequence--) {
             BatchExecutor then = oracleAfter(sequence);
             Reply reply = oracle.read(then, event.reader(), query);
             if (reply.equals(event.reply())) {
@@ -126,6 +130,11 @@ final class OracleCheck implements Check {
         }
         String what = oracle.wrongRead(event.reader(), query, event.reply(), requireNonNull(newest));
         oracle.fail(new Violation(
-                CORRECT_REPLIES, 0, event.node(), oracle.executor().sequence(), what, List.of(ServiceOracle.ADVICE)));
+                CORRECT_REPLIES,
+                0,
+                event.node(),
+                oracle.executor().state().sequence(),
+                what,
+                List.of(ServiceOracle.ADVICE)));
     }
 }

@@ -311,14 +311,14 @@ final class SequenceRun {
 
     private void orderUnsigned(Identity key, RequestedOperation operation) {
         long number = operationCounts.merge(key.id(), 1L, Long::sum);
-        Digest group = oracle.executor().configurations().groupId();
+        Digest group = oracle.executor().state().configurations().groupId();
         executors.execute(List.of(new EnvelopeSigner(group, new DelegatingIdentity(key.id(), message -> NO_SIGNATURE))
                 .at(view().nowMicros())
                 .sign(number, number, List.of(operation))));
     }
 
     Map<String, Service> services() {
-        return oracle.executor().activeServices();
+        return oracle.executor().state().activeServices();
     }
 
     /** The test in the classes of the oracle. */
@@ -341,7 +341,7 @@ final class SequenceRun {
 
     /** The time of the next timer or deadline; {@link Long#MAX_VALUE} if there is none. */
     long nextDueMicros() {
-        return oracle.executor().nextDueMicros();
+        return oracle.executor().state().nextDueMicros();
     }
 
     /** The due time of the pending timer that the service under test has set last; 0 if there is none. */
@@ -392,7 +392,7 @@ final class SequenceRun {
     }
 
     boolean hadOutage() {
-        return oracle.executor().outageMicros() > 0;
+        return oracle.executor().state().outageMicros() > 0;
     }
 
     Result resultOf(Send step) {

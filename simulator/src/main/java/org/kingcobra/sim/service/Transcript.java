@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
@@ -72,12 +72,12 @@ final class Transcript {
         return lines;
     }
 
-    List<String> state(BatchExecutor executor) {
-        return section("state:", entries(executor));
+    List<String> state(GroupState state) {
+        return section("state:", entries(state));
     }
 
     /** The entries that only one of two states has. */
-    List<String> difference(BatchExecutor alone, BatchExecutor replica, int replicaId) {
+    List<String> difference(GroupState alone, GroupState replica, int replicaId) {
         Set<String> expected = entries(alone);
         Set<String> actual = entries(replica);
         String name = replicaId == Violation.NOWHERE ? "the replica" : "replica " + replicaId;
@@ -86,9 +86,9 @@ final class Transcript {
         return lines;
     }
 
-    private Set<String> entries(BatchExecutor executor) {
+    private Set<String> entries(GroupState state) {
         Set<String> entries = new LinkedHashSet<>();
-        executor.activeServices().entrySet().stream()
+        state.activeServices().entrySet().stream()
                 .sorted(Comparator.comparing(service -> !service.getKey().equals(tested)))
                 .forEachOrdered(service -> StateEntry.allOf(service.getValue())
                         .forEach(entry -> entries.add(text.entry(service.getKey(), entry))));

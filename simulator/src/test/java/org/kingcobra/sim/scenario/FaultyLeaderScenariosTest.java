@@ -46,8 +46,8 @@ class FaultyLeaderScenariosTest {
         SimReport report =
                 Simulation.run(OutageRuns.of(base(4, "counter", 1), RandomStream.named(1, "plan")), event -> {
                     if (event instanceof SimEvent.Executed executed && executed.replicaId() == 0) {
-                        runningMicros.set(executed.executor().agreedTimeMicros()
-                                - executed.executor().outageMicros());
+                        runningMicros.set(executed.executor().state().agreedTimeMicros()
+                                - executed.executor().state().outageMicros());
                     }
                 });
 

@@ -97,8 +97,8 @@ final class ServiceBugs {
                         "a batch is validated against the current state, not against that of one window earlier",
                         in(
                                 "execution.BatchValidation",
-                                "&& !executor.get().wasSpentFor(sequence, valid))",
-                                "&& !executor.get().isSpent(valid))")),
+                                "&& !state.get().wasSpentFor(sequence, valid))",
+                                "&& !state.get().isSpent(valid))")),
                 bug(
                         "time-of-one-clock",
                         "agreed time follows the clock that is furthest ahead",

@@ -70,7 +70,7 @@ final class SensorInvariants implements Check {
             return;
         }
         rounds.forEach(round -> held.close(round.round()));
-        FusionService service = event.executor().service(FusionService.class);
+        FusionService service = event.executor().state().service(FusionService.class);
         List<Sensor> sensors = BridgedSensors.rules(config.owner()).sensors();
         for (int i = 0; i < sensors.size(); i++) {
             long compared = service.record(
@@ -102,13 +102,13 @@ final class SensorInvariants implements Check {
                         round + " was fused with the excluded sensor, or without an honest one");
             }
         }
-        ChannelOwnerService owner = event.executor().service(ChannelOwnerService.class);
+        ChannelOwnerService owner = event.executor().state().service(ChannelOwnerService.class);
         int heard = Math.toIntExact(owner.heard());
         boolean isInOrder =
                 heard == 0 || (heard <= depotRounds.size() && depotRounds.get(heard - 1) == owner.lastRound());
-        boolean isWorkDue = event.executor().queueHeads().stream()
+        boolean isWorkDue = event.executor().state().queueHeads().stream()
                 .anyMatch(head -> head.owner().equals(ChannelOwnerService.MOUNT.name())
-                        && head.dueMicros() <= event.executor().agreedTimeMicros());
+                        && head.dueMicros() <= event.executor().state().agreedTimeMicros());
         if (!isInOrder || (heard < depotRounds.size() && !isWorkDue)) {
             findings.add(
                     FUSION_IS_SOUND,
@@ -118,6 +118,7 @@ final class SensorInvariants implements Check {
         }
         if (heard > 0
                 && event.executor()
+                        .state()
                         .service(FusionService.class)
                         .config(ChannelOwnerService.CHANNEL)
                         .isEmpty()) {
@@ -150,7 +151,7 @@ final class SensorInvariants implements Check {
     }
 
     private void accuracy(Executed event) {
-        FusionService service = event.executor().service(FusionService.class);
+        FusionService service = event.executor().state().service(FusionService.class);
         for (Sensor sensor : config.rules().sensors().subList(0, honest)) {
             Counts counts = service.record(config.channel(), sensor.id()).counts();
             if (counts.equivocations() + counts.alarms() > 0) {

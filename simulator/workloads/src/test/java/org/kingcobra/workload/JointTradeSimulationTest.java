@@ -349,7 +349,7 @@ class JointTradeSimulationTest {
         @Override
         public void on(SimEvent event) {
             if (event instanceof Executed executed && executed.sequence() == sequence) {
-                LedgerService ledger = executed.executor().service(LedgerService.class);
+                LedgerService ledger = executed.executor().state().service(LedgerService.class);
                 assertEquals(
                         holders,
                         IntStream.rangeClosed(1, holders.size())

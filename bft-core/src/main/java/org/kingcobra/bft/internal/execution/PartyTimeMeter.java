@@ -68,7 +68,7 @@ public final class PartyTimeMeter {
     }
 
     /** The time of each party since the first call. The shell calls this regularly, between two pieces of work. */
-    public Map<String, Duration> totals(BatchExecutor state) {
+    public Map<String, Duration> totals(GroupState state) {
         hasParties = !state.configuration().parties().isEmpty();
         recentNanos.forEach((key, nanos) ->
                 state.payerOf(key).ifPresent(party -> byParty.merge(party, Duration.ofNanos(nanos), Duration::plus)));

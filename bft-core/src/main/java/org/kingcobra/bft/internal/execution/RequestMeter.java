@@ -48,7 +48,7 @@ public final class RequestMeter {
         return dueWork;
     }
 
-    PartyTimeMeter time() {
+    public PartyTimeMeter time() {
         return time;
     }
 

@@ -79,6 +79,11 @@ public interface ReplicaHandle {
 
     default ReplicaStatus status() {
         return inspect(executor -> new ReplicaStatus(
-                replicaId(), executor.sequence(), executor.chainHead(), executor.stateRoots(), isRunning(), isReady()));
+                replicaId(),
+                executor.state().sequence(),
+                executor.state().chainHead(),
+                executor.state().stateRoots(),
+                isRunning(),
+                isReady()));
     }
 }

@@ -1,25 +1,22 @@
 package org.kingcobra.bft.internal.runtime;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.logging.Level;
@@ -33,6 +30,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
+import org.kingcobra.bft.internal.node.replica.SplitDetector;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
@@ -48,7 +46,6 @@ import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.status.ShareForecast;
-import org.kingcobra.bft.status.Split;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,20 +73,14 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final int TIMED_BATCHES = 64;
 
-    /** A peer's chain head is compared if it is of one of this many newest batches. */
-    public static final int HEADS_KEPT = 1_024;
-
-    private static final int STATES_KEPT = 3;
-
-    /** The digest over all batches up to a sequence, and over their results. */
-    public record ChainHead(long sequence, Digest head) {
-        static final ChainHead NONE = new ChainHead(0, Digest.ZERO);
-    }
-
     private final int replicaId;
     private final LongSupplier clockMicros;
     private final HealthLog healthLog;
     private final CatchUpLog catchUp;
+
+    /** The network's thread uses it too, so each access locks it. */
+    private final SplitDetector splits;
+
     private final AtomicLongArray counts = new AtomicLongArray(Count.values().length);
     private final AtomicLongArray levels = new AtomicLongArray(Level.values().length);
     private final Map<Integer, VoterProgress> progressByReplica = new ConcurrentHashMap<>();
@@ -123,13 +114,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile boolean isStopped;
     private volatile boolean isOutnumbered;
     private volatile boolean isAwaitingVoters;
-    private final ChainHead[] heads =
-            Collections.nCopies(HEADS_KEPT, ChainHead.NONE).toArray(ChainHead[]::new);
-    private volatile ChainHead lastHead = ChainHead.NONE;
-    private long stableSequence;
-    private long differingPeers;
     private boolean isFetchingState;
-    private volatile Split.Trace trace = Split.Trace.NONE;
     private List<Integer> convictedVoters = List.of();
     private List<Integer> unreachablePeers = List.of();
     private Optional<String> advice = Optional.empty();
@@ -143,6 +128,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     ReplicaMonitor(int replicaId, LongSupplier clockMicros, Logger log) {
         this.healthLog = new HealthLog(replicaId, log);
         this.catchUp = new CatchUpLog(replicaId, clockMicros, log);
+        this.splits = new SplitDetector(replicaId);
         this.replicaId = replicaId;
         this.clockMicros = clockMicros;
     }
@@ -154,13 +140,6 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         long heardMicros = NEVER;
         long target;
         long targetMicros = NEVER;
-        volatile ChainHead claimedHead = ChainHead.NONE;
-
-        /** Whether its last chain head that could be compared differed. */
-        boolean differs;
-
-        /** The digests of its latest CHECKPOINTs, by sequence. */
-        Map<Long, Long> states = Map.of();
 
         /** The voter has executed every batch that the group had executed at this time. */
         long levelMicros = NEVER;
@@ -209,7 +188,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         catchUp.reset();
         replacedLeaders = 0;
         completedTerms = 0;
-        forgetHeads();
+        tellSplits(SplitDetector::onStateReplaced);
         sampledMicros = NEVER;
         for (VoterProgress progress : progressByReplica.values()) {
             progress.heardMicros = NEVER;
@@ -329,6 +308,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         keys.forEach((peer, key) -> {
             if (!key.equals(peers.get(peer))) {
                 progressByReplica.remove(peer);
+                tellSplits(detector -> detector.forget(peer));
             }
         });
         keys = Map.copyOf(peers);
@@ -354,7 +334,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     void restored(long sequence) {
         progressMicros = clockMicros.getAsLong();
         add(Count.STATE_TRANSFERS, 1);
-        forgetHeads();
+        tellSplits(SplitDetector::onStateReplaced);
         catchUp.installed(sequence);
     }
 
@@ -384,7 +364,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         if (message instanceof Message.Status status) {
             heard(from, status.executed());
         } else if (message instanceof Message.Checkpoint checkpoint) {
-            progress(from).states = withState(progress(from).states, checkpoint);
+            tellSplits(detector -> detector.onCheckpoint(from, checkpoint));
         } else if (from == leader) {
             timeProposal(message);
         }
@@ -401,22 +381,14 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             proposed.stop(sent.vote().slot().sequence(), Phase.WRITE);
             accepted.start(sent.vote().slot().sequence());
         } else if (message instanceof Message.Checkpoint own) {
-            trace = new Split.Trace(trace.heads(), withState(trace.states(), own));
+            tellSplits(detector -> detector.onOwnCheckpoint(own));
         } else {
             timeProposal(message);
         }
     }
 
-    private static Map<Long, Long> withState(Map<Long, Long> earlier, Message.Checkpoint checkpoint) {
-        TreeMap<Long, Long> states = new TreeMap<>(earlier);
-        states.put(
-                checkpoint.vote().slot().sequence(), checkpoint.vote().digest().prefix());
-        return ImmutableSortedMap.copyOf(Iterables.limit(states.descendingMap().entrySet(), STATES_KEPT));
-    }
-
-    /** A quorum has signed this replica's state, so other digests up to that checkpoint show no split. */
     void stable(long sequence) {
-        stableSequence = sequence;
+        tellSplits(detector -> detector.onStable(sequence));
     }
 
     private void timeProposal(Message message) {
@@ -436,27 +408,18 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         executionMicros = begin();
     }
 
-    private void forgetHeads() {
-        Arrays.fill(heads, ChainHead.NONE);
-        trace = Split.Trace.NONE;
-        differingPeers = 0;
-        lastHead = ChainHead.NONE;
-        progressByReplica.values().forEach(progress -> progress.differs = false);
+    /** Passes an event to the split detector, from any thread. */
+    public void tellSplits(Consumer<SplitDetector> event) {
+        synchronized (splits) {
+            event.accept(splits);
+        }
     }
 
-    /** The chain head of the last batch since the replica's start. Any thread may call this. */
-    public ChainHead lastHead() {
-        return lastHead;
-    }
-
-    /** Any thread may call this. */
-    public Split.Trace trace() {
-        return trace;
-    }
-
-    /** Records the chain head that a peer claims. Any thread may call this. */
-    public void heard(int from, ChainHead head) {
-        progress(from).claimedHead = head;
+    /** Asks the split detector, from any thread. */
+    public <T> T askSplits(Function<SplitDetector, T> question) {
+        synchronized (splits) {
+            return question.apply(splits);
+        }
     }
 
     /** Any thread may call this. */
@@ -471,65 +434,16 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     /**
      * Whether the group is split, or a voter has other results and no quorum is known to share this replica's. It does not wait
-     * for the next sample, because a restarted replica would seem ready until then. The caller must hold the node's lock.
+     * for the next sample, because a restarted replica would seem ready until then.
      */
     public boolean mayBeSplit(List<Integer> voters) {
-        long differing =
-                voters.stream().map(this::progress).filter(this::differs).count();
-        long known = voters.stream()
-                .filter(voter ->
-                        voter == replicaId || !progress(voter).claimedHead.equals(ChainHead.NONE))
-                .count();
-        return health == Health.SPLIT || (differing > 0 && known - differing < new GroupSize(voters.size()).quorum());
-    }
-
-    /** A claim about a batch whose head this replica lacks leaves the last result. */
-    private boolean differs(VoterProgress voter) {
-        ChainHead claimed = voter.claimedHead;
-        ChainHead own = heads[Math.floorMod(claimed.sequence(), HEADS_KEPT)];
-        return (own.sequence() == claimed.sequence() && !own.equals(ChainHead.NONE))
-                ? !own.equals(claimed)
-                : voter.differs;
-    }
-
-    /** Whether other states keep these voters from a quorum for one of this replica's checkpoints. The group then soon stands still. */
-    private boolean compareStates(List<VoterProgress> voters, GroupSize size) {
-        return trace.states().entrySet().stream()
-                .filter(own -> own.getKey() > stableSequence)
-                .anyMatch(own -> {
-                    long differing = voters.stream()
-                            .filter(voter -> !voter.states
-                                    .getOrDefault(own.getKey(), own.getValue())
-                                    .equals(own.getValue()))
-                            .count();
-                    return differing > 0 && voters.size() - differing < size.quorum();
-                });
-    }
-
-    /** Whether more than f of these voters have another chain head at the same batch. */
-    private boolean compareHeads(List<VoterProgress> voters, GroupSize size) {
-        voters.forEach(voter -> voter.differs = differs(voter));
-        long differing = voters.stream().filter(voter -> voter.differs).count();
-        if (differing > differingPeers) {
-            // Later batches would overwrite the heads before an operator asks.
-            trace = new Split.Trace(
-                    Stream.of(heads)
-                            .distinct()
-                            .collect(ImmutableMap.toImmutableMap(
-                                    ChainHead::sequence, each -> each.head().prefix())),
-                    trace.states());
-        } else if (differing == 0) {
-            trace = new Split.Trace(Map.of(), trace.states());
-        }
-        differingPeers = differing;
-        return differing > size.f();
+        return health == Health.SPLIT || askSplits(detector -> detector.isDisputed(voters));
     }
 
     void executed(long sequence, Digest chainHead) {
         executingEnvelopes = 0;
         catchUp.executed(sequence);
-        lastHead = new ChainHead(sequence, chainHead);
-        heads[Math.floorMod(sequence, HEADS_KEPT)] = lastHead;
+        tellSplits(detector -> detector.onExecuted(sequence, chainHead));
         end(Phase.EXECUTE, executionMicros);
     }
 
@@ -608,14 +522,17 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         Health complete = node.hasAllPages() && node.isAnnounced() ? Health.READY : Health.LAGGING;
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
-        follow(node.executor().faultRecord());
+        follow(node.executor().state().faultRecord());
         follow(new BreakerStatus(
-                node.executor().breakers(),
+                node.executor().state().breakers(),
                 node.breakers().vote().flatMap(Ruling::breaker),
                 node.breakers().declinedQueries()));
         unreachable(node.addresses().unreachable());
         fetching(node.isFetchingState(), node.downloadProgress());
-        sample(order.membership().voters(), node.executor().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
+        sample(
+                order.membership().voters(),
+                node.executor().state().sequence(),
+                order.isDiverged() ? Health.DIVERGED : voting);
     }
 
     /** A term's end is routine, so only a replaced leader is logged. */
@@ -693,9 +610,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         long nowMicros = clockMicros.getAsLong();
         long sinceMicros = nowMicros - RECENT_MICROS;
         GroupSize size = new GroupSize(voters.size());
-        List<VoterProgress> heard = voters.stream()
+        List<Integer> running = voters.stream()
+                .filter(voter -> progress(voter).heardMicros >= sinceMicros)
+                .toList();
+        List<VoterProgress> heard = running.stream()
                 .map(this::progress)
-                .filter(voter -> voter.heardMicros >= sinceMicros)
                 .sorted(Comparator.<VoterProgress>comparingLong(voter -> voter.executed)
                         .reversed())
                 .toList();
@@ -732,7 +651,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         set(Level.FAULTS_TOLERATED, spare < 0 ? spare : Math.max(0, spare - unreachable));
         sampledMicros = nowMicros;
         found = breakers.vote().isPresent() ? Health.AWAITING_BREAKER : found;
-        found = compareHeads(heard, size) || compareStates(heard, size) ? Health.SPLIT : found;
+        found = askSplits(detector -> detector.check(running, size)) ? Health.SPLIT : found;
         found = own == Health.DIVERGED ? own : found;
         found = isAwaitingVoters ? Health.STARTING : found;
         health = isOutnumbered ? Health.OTHER_HISTORY : found;

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchReplies;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
@@ -50,7 +50,7 @@ public final class ReplySender implements ReplyRouter.Out {
     private final EventFanOut<GroupAccess.EventSink> fanOut = new EventFanOut<>(GroupAccess.EventSink::reader);
 
     /** The state after the batch that is being answered; absent between two batches. For the replica's thread alone. */
-    private Optional<BatchExecutor> after = Optional.empty();
+    private Optional<GroupState> after = Optional.empty();
 
     /** The envelopes that stay pending after that batch; absent between two batches. For the replica's thread alone. */
     private Optional<List<Digest>> putOff = Optional.empty();
@@ -96,7 +96,7 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     /** Called on the replica's thread. */
-    public void send(DecidedBatch batch, BatchOutcome execution, BatchExecutor state) {
+    public void send(DecidedBatch batch, BatchOutcome execution, GroupState state) {
         after = Optional.of(state);
         putOff = Optional.of(execution.waitingOn());
         router.onExecuted(batch, execution, BatchReplies.attestation(genesis, historyId, replica, execution));
@@ -131,7 +131,7 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     /** On an offer to relay an envelope: send the verdict, and keep an open offer. Called on the replica's thread. */
-    void offered(ClientInstance relay, LinkRelayOffer offer, BatchExecutor state) {
+    void offered(ClientInstance relay, LinkRelayOffer offer, GroupState state) {
         LinkRelayReply.Verdict verdict = RelayOffers.judge(offer, state);
         if (verdict == LinkRelayReply.Verdict.OPEN) {
             offers.add(relay, state.turnOf(relay.client()), offer);

@@ -321,11 +321,11 @@ public abstract class ReplicaGroupContract extends CallersContract {
             ReplicaStatus status = contract.settled().get(0);
             for (int replica : contract.running()) {
                 BatchExecutor fresh = freshHost(contract);
-                assertNotEquals(status.stateRoots(), fresh.stateRoots());
+                assertNotEquals(status.stateRoots(), fresh.state().stateRoots());
                 fresh.restore(((LocalGroup<?>) contract.group).snapshot(replica));
-                assertEquals(status.stateRoots(), fresh.stateRoots());
-                assertEquals(status.chainHead(), fresh.chainHead());
-                assertEquals(status.sequence(), fresh.sequence());
+                assertEquals(status.stateRoots(), fresh.state().stateRoots());
+                assertEquals(status.chainHead(), fresh.state().chainHead());
+                assertEquals(status.sequence(), fresh.state().sequence());
             }
         }
     }

@@ -140,7 +140,7 @@ class AllowanceTest {
     private int serial;
 
     AllowanceTest() {
-        group.unwrap(BatchExecutor.class).storage().limitTo(LIMIT_BYTES);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(LIMIT_BYTES);
         group.advance(Duration.ofSeconds(1));
         for (String party : PARTIES) {
             as(party).permit(identity(party + " page"));
@@ -326,7 +326,7 @@ class AllowanceTest {
     @Test
     void byDefaultAThousandCustomersFitIntoAShareWithTenPaymentsADay() {
         as("acme").call(new SetAllowance(Optional.empty(), 0));
-        group.unwrap(BatchExecutor.class).storage().limitTo(20L << 30);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(20L << 30);
         Client customer = signUp("acme");
 
         long allowance =
@@ -341,7 +341,7 @@ class AllowanceTest {
         PARTIES.forEach(party -> assertNames(CoreReason.SHARE_FULL, fill(group.client(party))));
 
         storedBytes().forEach(bytes -> assertEquals(SHARE_BYTES, bytes, 64));
-        assertTrue(group.unwrap(BatchExecutor.class).storage().usedBytes() < LIMIT_BYTES);
+        assertTrue(group.unwrap(BatchExecutor.class).state().storage().usedBytes() < LIMIT_BYTES);
         group.govern(new Store(1_000)).orThrow();
     }
 

@@ -58,11 +58,11 @@ class ApprovalsTest {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         expect(APPROVAL_RECORDED, group.order(BEN, OPEN));
-        assertTrue(group.executor.permits(OUTSIDER));
+        assertTrue(group.executor.state().permits(OUTSIDER));
         group.transferState();
         expect(DONE, group.order(CAT, CLOSE));
-        assertFalse(group.executor.permits(OUTSIDER));
-        assertTrue(group.executor.permits(BEN.id()));
+        assertFalse(group.executor.state().permits(OUTSIDER));
+        assertTrue(group.executor.state().permits(BEN.id()));
     }
 
     @Test
@@ -70,12 +70,12 @@ class ApprovalsTest {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         expect(NOT_THE_AUTHORITY, group.order(AUTHORITY, CLOSE));
         expect(DONE, group.order(BEN, CLOSE));
-        assertTrue(group.executor.permits(AUTHORITY.id()));
+        assertTrue(group.executor.state().permits(AUTHORITY.id()));
         expect(
                 APPROVAL_RECORDED,
                 group.order(ANN, GovernedExecutor.revoke(AUTHORITY).withId("x")));
         expect(DONE, group.order(BEN, GovernedExecutor.revoke(AUTHORITY).withId("x")));
-        assertFalse(group.executor.permits(AUTHORITY.id()));
+        assertFalse(group.executor.state().permits(AUTHORITY.id()));
     }
 
     @Test
@@ -126,14 +126,17 @@ class ApprovalsTest {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         ByteString withheld = group.envelope(BEN, CoreRequests.TAG, CLOSE.in(1));
         expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.move(0, "a:1")));
-        assertEquals(Optional.empty(), group.executor.toEndorse(KEYS.get(0).id()));
+        assertEquals(
+                Optional.empty(), group.executor.state().toEndorse(KEYS.get(0).id()));
         expect(DONE, group.order(CAT, AuthorityCommands.move(0, "a:1")));
         group.endorseAll();
 
         expect(CONFIGURATION_CHANGED, group.order(withheld));
         expect(CONFIGURATION_CHANGED, group.order(BEN, CLOSE.in(3)));
         expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));
-        assertEquals(Optional.of(TWO_OF_THREE), group.executor.configuration().authority());
+        assertEquals(
+                Optional.of(TWO_OF_THREE),
+                group.executor.state().configuration().authority());
     }
 
     @Test
@@ -172,7 +175,8 @@ class ApprovalsTest {
     void theSignedChainProvesKeysAndThreshold() {
         ConfigurationChain root = ConfigurationChain.of(GENESIS);
         assertEquals(Optional.of(Authority.of(AUTHORITY.id())), root.newest().authority());
-        Configuration proven = root.extendedBy(group.executor.configurations().linksAfter(0), Ed25519.fastest())
+        Configuration proven = root.extendedBy(
+                        group.executor.state().configurations().linksAfter(0), Ed25519.fastest())
                 .newest();
         assertEquals(Optional.of(TWO_OF_THREE), proven.authority());
         for (Authority other : List.of(

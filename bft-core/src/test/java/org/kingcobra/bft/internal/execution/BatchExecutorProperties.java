@@ -58,18 +58,19 @@ class BatchExecutorProperties {
         BatchExecutor restored = newExecutor();
         for (List<Request> requests : batches) {
             DecidedBatch batch = DecidedBatch.wrapping(
-                    one.sequence() + 1, requests.stream().map(Request::envelope).toList());
+                    one.state().sequence() + 1,
+                    requests.stream().map(Request::envelope).toList());
             restored.restore(one.snapshot());
-            assertEquals(one.stateRoots(), restored.stateRoots());
+            assertEquals(one.state().stateRoots(), restored.state().stateRoots());
             BatchOutcome first = one.apply(batch);
             assertEquals(reported(first), reported(two.apply(batch)));
             assertEquals(reported(first), reported(restored.apply(batch)));
-            assertEquals(one.stateRoots(), restored.stateRoots());
+            assertEquals(one.state().stateRoots(), restored.state().stateRoots());
         }
         // The second executor never computed its roots on the way.
-        assertEquals(one.stateRoots(), two.stateRoots());
+        assertEquals(one.state().stateRoots(), two.state().stateRoots());
         assertEquals(one.snapshot(), two.snapshot());
-        assertEquals(one.agreedTimeMicros(), two.agreedTimeMicros());
+        assertEquals(one.state().agreedTimeMicros(), two.state().agreedTimeMicros());
     }
 
     private static List<Object> reported(BatchOutcome execution) {

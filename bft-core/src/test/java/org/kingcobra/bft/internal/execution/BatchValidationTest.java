@@ -56,9 +56,12 @@ class BatchValidationTest {
             REPLICAS.stream().map(Identity::id).toList());
     private static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
-    private final BatchExecutor executor =
-            new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), new ExecutionLimits(WINDOW, 128));
-    private final BatchValidation validation = new BatchValidation(new CheckedEnvelopes(CHECK), () -> executor);
+    private final BatchExecutor executor = new BatchExecutor(
+            GENESIS,
+            CHECK,
+            List.of(Register.MOUNT),
+            ExecutorOptions.preset(new ExecutionLimits(WINDOW, 128)).build());
+    private final BatchValidation validation = new BatchValidation(new CheckedEnvelopes(CHECK), () -> executor.state());
 
     private static ByteString envelope(Identity signer, long number, long floor) {
         return signed(signer, number, floor, new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("a")));
@@ -85,7 +88,7 @@ class BatchValidationTest {
     private void execute(ByteString... envelopes) {
         List<byte[]> batch =
                 Arrays.stream(envelopes).map(ByteString::toByteArray).toList();
-        executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, batch));
+        executor.apply(DecidedBatch.wrapping(executor.state().sequence() + 1, batch));
     }
 
     private Verdict judge(long sequence, ByteString... envelopes) {
@@ -112,7 +115,8 @@ class BatchValidationTest {
                 return new long[checks.size()];
             });
             Batch batch = Batch.of(envelopes);
-            assertEquals(validation.judge(batch, 1), new BatchValidation(cache, () -> executor).judge(batch, 1));
+            assertEquals(
+                    validation.judge(batch, 1), new BatchValidation(cache, () -> executor.state()).judge(batch, 1));
             assertEquals(
                     odd.equals(forged()) ? List.of(64, 64) : List.of(64, odd.equals(valid.get(0)) ? 63 : 64, 11),
                     rounds);
@@ -279,7 +283,7 @@ class BatchValidationTest {
         Batch batch = Batch.of(List.of(envelope));
         for (int excess : List.of(0, 1)) {
             EnvelopeCheck check = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest(), envelope.size() - excess);
-            BatchValidation limited = new BatchValidation(new CheckedEnvelopes(check), () -> executor);
+            BatchValidation limited = new BatchValidation(new CheckedEnvelopes(check), () -> executor.state());
             assertEquals(
                     excess == 0,
                     limited.admits(envelope, Digest.of(envelope)).account().isPresent());
@@ -296,7 +300,7 @@ class BatchValidationTest {
         OrderingReplica follower = new OrderingReplica(
                 new OrderingReplica.Replica(membership, 1, REPLICAS.get(1)),
                 OrderSettings.DEFAULT,
-                new BatchValidation(new CheckedEnvelopes(check), () -> executor),
+                new BatchValidation(new CheckedEnvelopes(check), () -> executor.state()),
                 Incarnation.first(4));
         Vote proposal = membership.sign(0, REPLICAS.get(0), SignedKind.PROPOSE, membership.slot(0, 20), batch.digest());
         follower.step(new Event.Received(0, new Message.Propose(proposal, batch)), 0);

@@ -154,7 +154,8 @@ class BreakerEscalationTest {
         passTimeTo(10);
 
         assertEquals(3, votes);
-        assertTrue(executor.breakers().stream().anyMatch(each -> each.client().isEmpty()));
+        assertTrue(executor.state().breakers().stream()
+                .anyMatch(each -> each.client().isEmpty()));
     }
 
     @Test
@@ -165,6 +166,6 @@ class BreakerEscalationTest {
         passTimeTo(10);
 
         assertEquals(2, votes);
-        assertEquals(1, executor.service(Shop.class).bills.get());
+        assertEquals(1, executor.state().service(Shop.class).bills.get());
     }
 }

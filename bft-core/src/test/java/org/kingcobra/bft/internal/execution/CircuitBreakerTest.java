@@ -73,12 +73,11 @@ class CircuitBreakerTest {
             service.since(2).query(Forecast.class, forecast -> 2);
             return service;
         });
-        return BatchExecutor.upgradable(
+        return new BatchExecutor(
                 GENESIS,
                 new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()),
                 List.of(loans),
-                ExecutionLimits.SEQUENTIAL,
-                Ed25519.fastest());
+                ExecutorOptions.upgradable(ExecutionLimits.SEQUENTIAL).build());
     }
 
     private Reply run(Identity sender, int tag, ByteString payload, Breaker... opening) {
@@ -88,7 +87,10 @@ class CircuitBreakerTest {
         List<Reply> replies = new ArrayList<>();
         last = executor.apply(
                 new DecidedBatch(
-                        executor.sequence() + 1, List.of(envelope), List.of(Digest.of(envelope)), List.of(opening)),
+                        executor.state().sequence() + 1,
+                        List.of(envelope),
+                        List.of(Digest.of(envelope)),
+                        List.of(opening)),
                 (id, request, reply) -> replies.add(reply));
         return replies.get(0);
     }
@@ -98,11 +100,11 @@ class CircuitBreakerTest {
     }
 
     private Reply forecast(Identity client) {
-        return executor.read(client.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast()));
+        return executor.state().read(client.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast()));
     }
 
     private Breaker breaker(String handler) {
-        return new Breaker(executor.sequence() + 1, "loans", handler, Optional.of(ALICE.id()));
+        return new Breaker(executor.state().sequence() + 1, "loans", handler, Optional.of(ALICE.id()));
     }
 
     private void startWithVersion(int version) {
@@ -131,7 +133,7 @@ class CircuitBreakerTest {
         startWithVersion(2);
 
         assertTrue(plan(ALICE).isDone());
-        assertEquals(List.of(), executor.breakers());
+        assertEquals(List.of(), executor.state().breakers());
     }
 
     /** Release 1 has signed and chained these bytes. */
@@ -184,7 +186,7 @@ class CircuitBreakerTest {
         startWithVersion(1);
         executor.decline(() -> List.of(new Breaker(0, "loans", "Forecast", Optional.of(ALICE.id()))), query -> {});
 
-        assertEquals(BatchExecutor.DECLINED, forecast(BOB));
+        assertEquals(GroupState.DECLINED, forecast(BOB));
         assertTrue(run(BOB, NamedRequest.TAG, NamedRequest.payloadOf(new Forecast()))
                 .isDone());
     }
@@ -199,26 +201,26 @@ class CircuitBreakerTest {
         restored.restore(executor.snapshot());
         successor.restore(executor.handOver(GENESIS, ExecutionLimits.SEQUENTIAL, 100, SECOND));
 
-        assertEquals(1, restored.breakers().size());
-        assertEquals(restored.breakers(), successor.breakers());
+        assertEquals(1, restored.state().breakers().size());
+        assertEquals(restored.state().breakers(), successor.state().breakers());
     }
 
     @Test
     void aReplyWithoutTheBreakerConvictsNobodyButALaterFalseOneDoes() {
         startWithVersion(1);
         plan(BOB, breaker("PlanLoan"));
-        assertFalse(executor.wouldConvict(accusationOfAnotherHead()));
+        assertFalse(executor.state().wouldConvict(accusationOfAnotherHead()));
 
         ExecutionLimits rules = ExecutionLimits.SEQUENTIAL;
         long logBatches = 3L * rules.checkpointInterval() + rules.window() + rules.deferralBytesMax() / 2_048;
         for (int batch = 2; batch < logBatches; batch++) {
-            executor.apply(new DecidedBatch(executor.sequence() + 1, List.of()));
+            executor.apply(new DecidedBatch(executor.state().sequence() + 1, List.of()));
         }
         plan(BOB);
-        assertFalse(executor.wouldConvict(accusationOfAnotherHead()));
+        assertFalse(executor.state().wouldConvict(accusationOfAnotherHead()));
         plan(BOB);
 
-        assertTrue(executor.wouldConvict(accusationOfAnotherHead()));
+        assertTrue(executor.state().wouldConvict(accusationOfAnotherHead()));
     }
 
     private ByteString accusationOfAnotherHead() {

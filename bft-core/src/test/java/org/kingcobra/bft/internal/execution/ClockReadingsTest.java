@@ -31,19 +31,19 @@ class ClockReadingsTest {
 
     private void report(int replicaId, long micros) {
         Identity replica = REPLICAS.get(replicaId);
-        long number = executor.firstFreeOperation(replica.id());
+        long number = executor.state().firstFreeOperation(replica.id());
         ByteString envelope = new EnvelopeSigner(GENESIS.groupId(), replica)
                 .sign(
                         number,
                         number,
                         List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(micros))));
-        executor.apply(new DecidedBatch(executor.sequence() + 1, List.of(envelope)));
+        executor.apply(new DecidedBatch(executor.state().sequence() + 1, List.of(envelope)));
     }
 
     private void reportAll() {
         trueMicros++;
         IntStream.range(0, 4).forEach(replicaId -> report(replicaId, trueMicros));
-        assertEquals(trueMicros, executor.agreedTimeMicros());
+        assertEquals(trueMicros, executor.state().agreedTimeMicros());
     }
 
     /** Each clock is wrong once and is then corrected. No two are wrong at the same time. */
@@ -52,7 +52,7 @@ class ClockReadingsTest {
         reportAll();
         for (int replicaId = 0; replicaId < 4; replicaId++) {
             report(replicaId, trueMicros + CENTURY);
-            assertEquals(trueMicros, executor.agreedTimeMicros());
+            assertEquals(trueMicros, executor.state().agreedTimeMicros());
             reportAll();
         }
     }

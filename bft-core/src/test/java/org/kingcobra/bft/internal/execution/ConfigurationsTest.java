@@ -57,7 +57,7 @@ class ConfigurationsTest {
         expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.move(1, "b:1")));
         group.order(AUTHORITY, AuthorityCommands.remove(3, true)).orThrow();
         expect(CoreStatus.RECONFIGURATION_UNDER_WAY, group.order(AUTHORITY, AuthorityCommands.move(2, "c:1")));
-        Configuration next = group.executor.toEndorse(KEYS.get(0).id()).orElseThrow();
+        Configuration next = group.executor.state().toEndorse(KEYS.get(0).id()).orElseThrow();
         group.endorse(KEYS.get(0), next).orThrow();
         group.endorse(KEYS.get(1), next).orThrow();
         for (int repeatedOrNew : List.of(1, 4)) {
@@ -70,9 +70,9 @@ class ConfigurationsTest {
         group.endorse(KEYS.get(2), next).orThrow();
         group.idle(WINDOW - 2);
         group.transferState();
-        assertEquals(ROOT.newest(), group.executor.configuration());
+        assertEquals(ROOT.newest(), group.executor.state().configuration());
         group.idle(1);
-        assertEquals(next, group.executor.configuration());
+        assertEquals(next, group.executor.state().configuration());
         expect(CoreStatus.NOT_A_REPLICA, group.order(KEYS.get(3), REJOIN));
     }
 
@@ -82,7 +82,7 @@ class ConfigurationsTest {
     }
 
     private List<Integer> voters() {
-        return group.executor.configuration().voters();
+        return group.executor.state().configuration().voters();
     }
 
     @Test
@@ -105,7 +105,8 @@ class ConfigurationsTest {
         group.change(successor(5, 0));
         expect(CoreStatus.NOT_A_REPLICA, group.rejoin(4));
         group.change(AuthorityCommands.remove(5, false));
-        assertEquals(ROOT.newest().members(), group.executor.configuration().members());
+        assertEquals(
+                ROOT.newest().members(), group.executor.state().configuration().members());
     }
 
     @Test
@@ -143,18 +144,20 @@ class ConfigurationsTest {
     @Test
     void aLearnerVotesOnlyAfterItHasJoinedAndItsIdCanBeReused() {
         group.change(AuthorityCommands.add(9, NEW.id(), ""));
-        assertEquals(List.of(0, 1, 2, 3), group.executor.configuration().voters());
+        assertEquals(List.of(0, 1, 2, 3), group.executor.state().configuration().voters());
         group.order(NEW, CoreCommands.clockReading(1)).orThrow();
         group.order(KEYS.get(0), CoreCommands.clockReading(1)).orThrow();
-        assertEquals(0, group.executor.agreedTimeMicros(), "the clock of a learner does not count");
+        assertEquals(0, group.executor.state().agreedTimeMicros(), "the clock of a learner does not count");
         group.order(NEW, REJOIN).orThrow();
         group.endorseAll();
-        assertEquals(List.of(0, 1, 2, 3, 9), group.executor.configuration().voters());
+        assertEquals(
+                List.of(0, 1, 2, 3, 9), group.executor.state().configuration().voters());
         group.change(AuthorityCommands.remove(9, false));
         refuses(AuthorityCommands.add(9, NEW.id(), ""), "has used key");
         group.change(AuthorityCommands.add(9, KEYS.get(5).id(), ""));
         assertEquals(
-                Roster.NOT_JOINED.bytes(), group.executor.membership().nonces().get(9));
+                Roster.NOT_JOINED.bytes(),
+                group.executor.state().membership().nonces().get(9));
     }
 
     @Test
@@ -181,9 +184,9 @@ class ConfigurationsTest {
         group.order(KEYS.get(1), CoreCommands.clockReading(10));
         group.rotate(0, 4);
         group.order(KEYS.get(2), CoreCommands.clockReading(8_000));
-        assertEquals(10, group.executor.agreedTimeMicros());
+        assertEquals(10, group.executor.state().agreedTimeMicros());
         group.order(NEW, CoreCommands.clockReading(20));
-        assertEquals(20, group.executor.agreedTimeMicros());
+        assertEquals(20, group.executor.state().agreedTimeMicros());
     }
 
     @Test
@@ -238,8 +241,8 @@ class ConfigurationsTest {
         group.change(AuthorityCommands.addSuccessor(0, 5, NEW.id(), ""));
         group.rejoin(4).orThrow();
         group.endorseAll();
-        long now = group.executor.membership().id();
-        OfflineVerifier offline = new OfflineVerifier(group.executor.configurations(), Ed25519.fastest());
+        long now = group.executor.state().membership().id();
+        OfflineVerifier offline = new OfflineVerifier(group.executor.state().configurations(), Ed25519.fastest());
         assertEquals(Optional.of(KEYS.get(0).id()), offline.convicted(equivocation(KEYS.get(0), 0)));
         assertEquals(Optional.of(NEW.id()), offline.convicted(equivocation(NEW, now)));
         assertEquals(Optional.empty(), offline.convicted(equivocation(KEYS.get(0), now)));
@@ -267,9 +270,9 @@ class ConfigurationsTest {
     @Test
     void aClientDropsTheAnswerOfAReplacedKeyAndIgnoresLearners() {
         ReplyCollector replies = new ReplyCollector(
-                () -> group.executor.configuration(),
+                () -> group.executor.state().configuration(),
                 reply -> SignedReplies.verify(
-                        reply, GENESIS.groupId(), group.executor.configuration(), Ed25519.fastest()),
+                        reply, GENESIS.groupId(), group.executor.state().configuration(), Ed25519.fastest()),
                 replicaId -> false);
         IntPredicate answers = replicaId -> replies.add(replicaId, reply(replicaId, KEYS.get(replicaId)));
         assertFalse(answers.test(0));

@@ -78,8 +78,8 @@ class ConvictionsTest {
 
     private SignedReply trueReplyToNextBatch(int replica) {
         byte[] envelope = group.envelope(ALICE, 1, ALICE.id().key()).toByteArray();
-        BatchOutcome batch =
-                group.executor.apply(DecidedBatch.wrapping(group.executor.sequence() + 1, List.of(envelope)));
+        BatchOutcome batch = group.executor.apply(
+                DecidedBatch.wrapping(group.executor.state().sequence() + 1, List.of(envelope)));
         ByteString attestation = BatchReplies.attestation(GENESIS, replica, batch);
         return BatchReplies.reply(batch, 0, attestation, SignedReplies.sign(KEYS.get(replica), attestation));
     }
@@ -98,13 +98,14 @@ class ConvictionsTest {
 
     private void convict(int replica) {
         group.idle(1);
-        accuse(falseReply(replica, group.executor.sequence())).orThrow();
+        accuse(falseReply(replica, group.executor.state().sequence())).orThrow();
     }
 
     private void confirm(int... voters) {
         for (int voter : voters) {
             Identity key = KEYS.get(voter);
             group.executor
+                    .state()
                     .toConfirm(key.id())
                     .ifPresent(command -> group.order(key, command).orThrow());
         }
@@ -127,11 +128,12 @@ class ConvictionsTest {
     }
 
     private Reply takeOver(int standby) {
-        return group.order(KEYS.get(standby), CoreCommands.takeOver(group.executor.sequence()));
+        return group.order(
+                KEYS.get(standby), CoreCommands.takeOver(group.executor.state().sequence()));
     }
 
     private List<Integer> skipped() {
-        return group.executor.newestMembership().skipped();
+        return group.executor.state().newestMembership().skipped();
     }
 
     private void assertRefused(String reason, Reply reply) {
@@ -168,7 +170,7 @@ class ConvictionsTest {
 
     @Test
     void reportsOfFalseReadsAreCountedByClientForADayAndHaveNoEffect() throws MalformedStateException {
-        FaultRecord before = group.executor.faultRecord();
+        FaultRecord before = group.executor.state().faultRecord();
         for (int i = 0; i < 2 * ReportedReplica.CLIENTS_MAX; i++) {
             group.order(ALICE, CoreRequests.reportFalseRead(KEYS.get(1).id())).orThrow();
             group.order(
@@ -181,9 +183,9 @@ class ConvictionsTest {
         group.transferState();
 
         assertEquals(List.of("1 by 1", "2 by 16"), reported());
-        assertEquals(before, group.executor.faultRecord());
+        assertEquals(before, group.executor.state().faultRecord());
 
-        long tomorrowMicros = group.executor.agreedTimeMicros() + TimeUnit.HOURS.toMicros(25);
+        long tomorrowMicros = group.executor.state().agreedTimeMicros() + TimeUnit.HOURS.toMicros(25);
         KEYS.subList(0, 4).forEach(voter -> group.order(voter, CoreCommands.clockReading(tomorrowMicros)));
         assertEquals(List.of(), reported());
     }
@@ -197,7 +199,8 @@ class ConvictionsTest {
         group.transferState();
         assertRefused("convicted already", accuse(falseReply(3, 1)));
 
-        Conviction conviction = group.executor.faultRecord().convictions().get(0);
+        Conviction conviction =
+                group.executor.state().faultRecord().convictions().get(0);
         assertEquals(
                 List.of(3, KEYS.get(3).id(), Kind.CONTRADICTS_ITS_BATCH, 2L, ALICE.id(), 3L),
                 List.of(
@@ -209,15 +212,15 @@ class ConvictionsTest {
                         conviction.sequence()));
         assertEquals(
                 falsehood.toByteString(),
-                group.executor.read(0, AuthorityCommands.evidenceOf(1)).result());
-        assertEquals(List.of(3), group.executor.faultRecord().convictedVoters());
+                group.executor.state().read(0, AuthorityCommands.evidenceOf(1)).result());
+        assertEquals(List.of(3), group.executor.state().faultRecord().convictedVoters());
     }
 
     @Test
     void theSignedRootAloneConvicts() {
         group.idle(1);
         group.order(ALICE, CoreRequests.accuseOfReply(falseReply(2, 1), 0)).orThrow();
-        assertEquals(List.of(2), group.executor.faultRecord().convictedVoters());
+        assertEquals(List.of(2), group.executor.state().faultRecord().convictedVoters());
     }
 
     @Test
@@ -234,19 +237,19 @@ class ConvictionsTest {
                         .build()));
         assertRefused("do not prove a fault", group.order(ALICE, doubleVote(1, GENESIS.groupId(), Digest.ZERO)));
         assertRefused("a different history", group.order(ALICE, doubleVote(1, OTHER, OTHER)));
-        assertEquals(List.of(), group.executor.faultRecord().convictions());
+        assertEquals(List.of(), group.executor.state().faultRecord().convictions());
     }
 
     @Test
     void aSignatureOnABatchThatIsNotExecutedYetConvicts() {
         assertRefused("correct results", accuse(trueReplyToNextBatch(0))); // The newest batch is not in the future.
-        accuse(falseReply(1, group.executor.sequence() + 1)).orThrow(); // This batch holds the accusation.
+        accuse(falseReply(1, group.executor.state().sequence() + 1)).orThrow(); // This batch holds the accusation.
         accuse(falseReply(2, Long.MAX_VALUE)).orThrow();
         accuse(falseReply(3, 0)).orThrow();
 
         assertEquals(
                 List.of(Kind.CONTRADICTS_ITS_BATCH, Kind.CONTRADICTS_ITS_BATCH, Kind.SIGNED_NONSENSE),
-                group.executor.faultRecord().convictions().stream()
+                group.executor.state().faultRecord().convictions().stream()
                         .map(Conviction::offense)
                         .toList());
     }
@@ -262,7 +265,7 @@ class ConvictionsTest {
 
     @Test
     void anExecutorJudgesInItsOwnHistory() {
-        group.executor.inHistory(OTHER);
+        group.executor = group.fresh(options -> options.inHistory(OTHER));
         group.idle(1);
         assertRefused("a different history", accuse(falseReply(1, 1)));
         accuse(falseReply(1, 1, OTHER.bytes())).orThrow();
@@ -294,7 +297,7 @@ class ConvictionsTest {
         group.order(KEYS.get(4), accusation).orThrow();
         assertEquals(
                 Kind.VOTED_TWICE,
-                group.executor.faultRecord().convictions().get(0).offense());
+                group.executor.state().faultRecord().convictions().get(0).offense());
     }
 
     @Test
@@ -310,8 +313,8 @@ class ConvictionsTest {
         confirm(2);
         assertEquals(List.of(3), skipped());
         assertEquals(
-                group.executor.sequence() + WINDOW,
-                group.executor.newestMembership().firstSequence());
+                group.executor.state().sequence() + WINDOW,
+                group.executor.state().newestMembership().firstSequence());
     }
 
     /** The convicted replica itself has such a state, because its own history refutes none of its replies. */
@@ -327,7 +330,7 @@ class ConvictionsTest {
         sanction(0);
         group.order(KEYS.get(2), CoreCommands.rejoin(OTHER.bytes())).orThrow();
         assertEquals(List.of(2), skipped());
-        assertTrue(group.executor.faultRecord().advice().orElseThrow().contains("not deterministic"));
+        assertTrue(group.executor.state().faultRecord().advice().orElseThrow().contains("not deterministic"));
     }
 
     @Test
@@ -344,6 +347,7 @@ class ConvictionsTest {
         assertEquals(
                 "a bad disk was replaced",
                 group.executor
+                        .state()
                         .faultRecord()
                         .convictions()
                         .get(0)
@@ -352,7 +356,7 @@ class ConvictionsTest {
                         .reason());
         assertRefused("has lifted", accuse(falseReply(3, 1)));
         convict(3);
-        assertEquals(List.of(3), group.executor.faultRecord().convictedVoters());
+        assertEquals(List.of(3), group.executor.state().faultRecord().convictedVoters());
     }
 
     @Test
@@ -363,20 +367,21 @@ class ConvictionsTest {
         sanction(1);
         group.idle(Sanctions.STANDBY_LAG_BATCHES_MAX);
         group.endorseAll();
-        assertEquals(0, group.executor.configurations().newest().number(), "a silent standby changes nothing");
+        assertEquals(0, group.executor.state().configurations().newest().number(), "a silent standby changes nothing");
         assertEquals(
-                OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(5).id()));
+                OptionalInt.of(1),
+                group.executor.state().rankToTakeOver(KEYS.get(5).id()));
         expect(CoreStatus.RECONFIGURATION_REFUSED, group.order(KEYS.get(5), CoreCommands.takeOver(1)));
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(2));
 
         takeOver(5).orThrow();
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.endorseAll();
-        assertEquals(List.of(0, 2, 3, 5), group.executor.configuration().voters());
+        assertEquals(List.of(0, 2, 3, 5), group.executor.state().configuration().voters());
         assertEquals(List.of(), skipped());
         assertEquals(
                 Optional.of(5),
-                group.executor.faultRecord().convictions().get(0).replacedBy());
+                group.executor.state().faultRecord().convictions().get(0).replacedBy());
     }
 
     @Test
@@ -387,7 +392,7 @@ class ConvictionsTest {
         sanction(2);
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(5));
         assertEquals(List.of(2), skipped());
-        assertTrue(group.executor.faultRecord().advice().orElseThrow().contains("replaces no more"));
+        assertTrue(group.executor.state().faultRecord().advice().orElseThrow().contains("replaces no more"));
 
         group.order(AUTHORITY, AuthorityCommands.resume()).orThrow();
         takeOver(5).orThrow();
@@ -398,9 +403,9 @@ class ConvictionsTest {
         sanction(1);
         group.rotate(1, 6);
 
-        assertEquals(List.of(0, 2, 3, 6), group.executor.configuration().voters());
+        assertEquals(List.of(0, 2, 3, 6), group.executor.state().configuration().voters());
         assertEquals(List.of(), skipped(), "the successor is not convicted");
-        assertEquals(1, group.executor.faultRecord().replacementsLeft());
+        assertEquals(1, group.executor.state().faultRecord().replacementsLeft());
     }
 
     @Test
@@ -419,7 +424,7 @@ class ConvictionsTest {
         group.endorseAll();
         group.rejoin(6).orThrow();
         group.endorseAll();
-        assertEquals(List.of(0, 2, 3, 6), group.executor.configuration().voters());
+        assertEquals(List.of(0, 2, 3, 6), group.executor.state().configuration().voters());
     }
 
     /** The membership must not depend on the convictions, which may differ between the replicas. */
@@ -437,7 +442,7 @@ class ConvictionsTest {
         sanction(1);
         convict(2);
         confirm(0, 3);
-        ByteString late = group.executor.toConfirm(KEYS.get(2).id()).orElseThrow();
+        ByteString late = group.executor.state().toConfirm(KEYS.get(2).id()).orElseThrow();
         group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(1).id(), "a test"))
                 .orThrow();
         group.order(KEYS.get(2), late).orThrow();
@@ -452,7 +457,7 @@ class ConvictionsTest {
         group.change(AuthorityCommands.add(6, KEYS.get(6).id(), ""));
         group.order(KEYS.get(6), CoreCommands.rejoin(OTHER.bytes())).orThrow();
         group.endorseAll();
-        assertEquals(4, group.executor.configuration().size().quorum());
+        assertEquals(4, group.executor.state().configuration().size().quorum());
         confirmOnTrust(3, 0, 1, 2);
         assertEquals(List.of(), skipped());
 
@@ -465,23 +470,25 @@ class ConvictionsTest {
         group.change(AuthorityCommands.addStandby(6, KEYS.get(6).id(), "host:6"));
         sanction(4);
         sanction(0);
-        assertEquals(List.of(5, 6), group.executor.faultRecord().standbys());
+        assertEquals(List.of(5, 6), group.executor.state().faultRecord().standbys());
         assertEquals(
-                OptionalInt.empty(), group.executor.rankToTakeOver(KEYS.get(4).id()));
+                OptionalInt.empty(),
+                group.executor.state().rankToTakeOver(KEYS.get(4).id()));
         assertEquals(
-                OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(6).id()));
+                OptionalInt.of(1),
+                group.executor.state().rankToTakeOver(KEYS.get(6).id()));
     }
 
     /** These replicas report in two rounds, so that each is heard in the interval that the first round begins. */
     private void reportAfter(int minutes, int... replicas) {
-        long micros = group.executor.agreedTimeMicros() + TimeUnit.MINUTES.toMicros(minutes);
+        long micros = group.executor.state().agreedTimeMicros() + TimeUnit.MINUTES.toMicros(minutes);
         for (int replica : Ints.concat(replicas, replicas)) {
             group.order(KEYS.get(replica), CoreCommands.clockReading(micros)).orThrow();
         }
     }
 
     private Availability availability(int replica) {
-        return group.executor.faultRecord().replicas().get(replica).availability();
+        return group.executor.state().faultRecord().replicas().get(replica).availability();
     }
 
     @Test
@@ -496,9 +503,11 @@ class ConvictionsTest {
         assertEquals(new Availability(1, 2), availability(4));
         assertEquals(new Availability(2, 2), availability(5));
         assertEquals(
-                OptionalInt.of(0), group.executor.rankToTakeOver(KEYS.get(5).id()));
+                OptionalInt.of(0),
+                group.executor.state().rankToTakeOver(KEYS.get(5).id()));
         assertEquals(
-                OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(4).id()));
+                OptionalInt.of(1),
+                group.executor.state().rankToTakeOver(KEYS.get(4).id()));
     }
 
     @Test
@@ -516,11 +525,11 @@ class ConvictionsTest {
     @Test
     void aFaultyVoterAndTheStandbysNeitherMoveTheTimeNorEndAnInterval() {
         reportAfter(5, 0, 1, 2, 3);
-        long beforeMicros = group.executor.agreedTimeMicros();
+        long beforeMicros = group.executor.state().agreedTimeMicros();
 
         reportAfter(600, 3, 4, 5);
 
-        assertEquals(beforeMicros, group.executor.agreedTimeMicros());
+        assertEquals(beforeMicros, group.executor.state().agreedTimeMicros());
         assertEquals(new Availability(0, 0), availability(0));
     }
 }

@@ -14,6 +14,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.internal.request.EnvelopeSigner;
@@ -44,23 +45,23 @@ class DueWorkPaceTest {
     private long nowMicros;
     private final RequestMeter meter = new RequestMeter(new PartyTimeMeter(() -> nanos), List.of());
     private final BatchExecutor executor = new BatchExecutor(
-                    GENESIS,
-                    new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()),
-                    List.of(Services.mount("bank", service -> {
-                        service.action(
-                                Schedule.class,
-                                (schedule, call) -> IntStream.range(0, CUSTOMERS)
-                                        .forEach(customer -> call.at(Instant.ofEpochSecond(1), new Bill())));
-                        service.timer(Bill.class, (bill, call) -> {
-                            nanos += nanosPerBill;
-                            bills++;
-                        });
-                        return service;
-                    })))
-            .meteredBy(meter);
+            GENESIS,
+            new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()),
+            List.of(Services.mount("bank", service -> {
+                service.action(
+                        Schedule.class,
+                        (schedule, call) -> IntStream.range(0, CUSTOMERS)
+                                .forEach(customer -> call.at(Instant.ofEpochSecond(1), new Bill())));
+                service.timer(Bill.class, (bill, call) -> {
+                    nanos += nanosPerBill;
+                    bills++;
+                });
+                return service;
+            })),
+            ExecutorOptions.preset(ExecutionLimits.SEQUENTIAL).meteredBy(meter).build());
 
     private void run(Identity sender, int tag, ByteString payload) {
-        long sequence = executor.sequence() + 1;
+        long sequence = executor.state().sequence() + 1;
         executor.apply(new DecidedBatch(
                 sequence,
                 List.of(new EnvelopeSigner(GENESIS.groupId(), sender)

@@ -27,7 +27,7 @@ class ExecutorReadTest {
     private final ServiceHarness harness = ServiceHarness.with(Mounts.of(TAG, "shelf", Shelf::new), Register.MOUNT);
 
     private Reply read(String query) {
-        return harness.unwrap(BatchExecutor.class).read(TAG, ByteString.copyFromUtf8(query));
+        return harness.unwrap(BatchExecutor.class).state().read(TAG, ByteString.copyFromUtf8(query));
     }
 
     @Test
@@ -50,14 +50,17 @@ class ExecutorReadTest {
     @Test
     void aServiceRefusesReadsByDefault() {
         assertTrue(harness.unwrap(BatchExecutor.class)
+                .state()
                 .read(Register.TAG, ByteString.EMPTY)
                 .is(CoreStatus.NOT_READABLE));
     }
 
     @Test
     void aReadOfAnUnknownServiceIsRefused() {
-        assertTrue(
-                harness.unwrap(BatchExecutor.class).read(99, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
+        assertTrue(harness.unwrap(BatchExecutor.class)
+                .state()
+                .read(99, ByteString.EMPTY)
+                .is(CoreStatus.UNKNOWN_SERVICE));
     }
 
     @Test
@@ -71,6 +74,7 @@ class ExecutorReadTest {
         assertEquals(
                 "42",
                 alone.unwrap(BatchExecutor.class)
+                        .state()
                         .read(Mount.STATE_MACHINE_TAG, ByteString.EMPTY)
                         .text());
     }

@@ -120,7 +120,11 @@ class FloodsTest {
 
     private BatchExecutor executor(ExecutionLimits rules) {
         EnvelopeCheck check = new EnvelopeCheck(ServiceHarness.groupId(), Ed25519.fastest());
-        return new BatchExecutor(ServiceHarness.genesis(), check, List.of(mount), rules);
+        return new BatchExecutor(
+                ServiceHarness.genesis(),
+                check,
+                List.of(mount),
+                ExecutorOptions.preset(rules).build());
     }
 
     static Stream<Named<RequestedOperation>> commandsThatMakeExceptions() {
@@ -224,7 +228,7 @@ class FloodsTest {
     }
 
     private static void runBatch(RequestPool pool, BatchExecutor executor) {
-        long sequence = executor.sequence() + 1;
+        long sequence = executor.state().sequence() + 1;
         List<RequestPool.Request> batch = pool.take(sequence);
         BatchOutcome execution = executor.apply(new DecidedBatch(
                 sequence, batch.stream().map(RequestPool.Request::envelope).toList()));
@@ -234,9 +238,10 @@ class FloodsTest {
     @Test
     void anUnorderedReadThatThrowsAnErrorCostsAWholeShare() {
         BatchExecutor executor = executor(ExecutionLimits.SEQUENTIAL);
-        assertTrue(executor.read(NamedRequest.TAG, NamedRequest.payloadOf(new Crash()))
+        assertTrue(executor.state()
+                .read(NamedRequest.TAG, NamedRequest.payloadOf(new Crash()))
                 .is(CoreStatus.SERVICE_FAILED));
-        assertEquals(EnvelopeWork.CLIENT_STEPS_MAX, executor.readSteps());
+        assertEquals(EnvelopeWork.CLIENT_STEPS_MAX, executor.state().readSteps());
     }
 
     @Test

@@ -14,6 +14,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.internal.request.EnvelopeSigner;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.request.SignedReplies;
@@ -52,15 +55,20 @@ class GoldenBytesTest {
 
     @Test
     void aSignedReplyTheChainAndTheRoots() {
-        ServiceHarness harness = ServiceHarness.withOnly(Register.MOUNT);
         // A state of release 1 must keep its bytes, or it could not be restored.
-        harness.unwrap(BatchExecutor.class).asRelease(Release.FIRST).startingAt(new Release.Start(Release.FIRST, 0));
-        harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("hello"));
-        assertEquals(golden("chain head"), harness.chainHead().toString());
-        assertEquals(golden("state roots"), harness.stateRoots().toString());
-        assertEquals(
-                golden("snapshot digest"),
-                digest(harness.unwrap(BatchExecutor.class).snapshot()).toString());
+        ExecutorOptions.Builder options = ExecutorOptions.preset(ExecutionLimits.SEQUENTIAL)
+                .asRelease(Release.FIRST)
+                .startingAt(new Release.Start(Release.FIRST, 0));
+        EnvelopeCheck check = new EnvelopeCheck(ServiceHarness.groupId(), Ed25519.fastest());
+        BatchExecutor executor =
+                new BatchExecutor(ServiceHarness.genesis(), check, List.of(Register.MOUNT), options.build());
+        ByteString envelope = new EnvelopeSigner(ServiceHarness.groupId(), ALICE)
+                .at(0)
+                .sign(1, 1, List.of(new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("hello"))));
+        executor.apply(new DecidedBatch(1, List.of(envelope)));
+        assertEquals(golden("chain head"), executor.state().chainHead().toString());
+        assertEquals(golden("state roots"), executor.state().stateRoots().toString());
+        assertEquals(golden("snapshot digest"), digest(executor.snapshot()).toString());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
@@ -77,9 +78,17 @@ final class GovernedExecutor {
     }
 
     private BatchExecutor fresh() {
+        return fresh(options -> options);
+    }
+
+    /** An executor at the genesis of this group, for a replica with other options. */
+    BatchExecutor fresh(UnaryOperator<ExecutorOptions.Builder> customize) {
         Mount deposits = Mounts.of(1, "deposits", space -> new Deposits(space.map("held", Codec.CLIENT, Codec.LONG)));
         return new BatchExecutor(
-                genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), List.of(deposits), limits);
+                genesis,
+                new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()),
+                List.of(deposits),
+                customize.apply(ExecutorOptions.preset(limits)).build());
     }
 
     void transferState() throws MalformedStateException {
@@ -90,13 +99,13 @@ final class GovernedExecutor {
 
     void recoverFrom(GovernedExecutor old) throws MalformedStateException {
         executor.restore(old.executor.handOver(genesis, new ExecutionLimits(WINDOW, 10), 1_000, 0));
-        operation = Limits.operationMax(old.executor.sequence());
+        operation = Limits.operationMax(old.executor.state().sequence());
     }
 
     ByteString envelope(Identity sender, int tag, ByteString payload) {
         operation++;
         return new EnvelopeSigner(genesis.groupId(), sender)
-                .at(executor.agreedTimeMicros())
+                .at(executor.state().agreedTimeMicros())
                 .sign(operation, operation, List.of(new RequestedOperation(tag, payload)));
     }
 
@@ -105,12 +114,13 @@ final class GovernedExecutor {
     }
 
     Reply order(Identity sender, AuthorityCommands.Command command) {
-        return order(sender, command.in(executor.configurations().newest().number()));
+        return order(
+                sender, command.in(executor.state().configurations().newest().number()));
     }
 
     Reply order(ByteString envelope) {
         BatchOutcome execution =
-                executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
+                executor.apply(DecidedBatch.wrapping(executor.state().sequence() + 1, List.of(envelope.toByteArray())));
         return EnvelopeAnswer.parse(execution.leaves().get(0).leaf())
                 .orElseThrow()
                 .replies()
@@ -119,19 +129,22 @@ final class GovernedExecutor {
 
     void idle(int batches) {
         for (int i = 0; i < batches; i++) {
-            executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of()));
+            executor.apply(DecidedBatch.wrapping(executor.state().sequence() + 1, List.of()));
         }
     }
 
     Reply endorse(Identity voter, Configuration next) {
         return order(
-                voter, CoreCommands.endorse(voter.sign(executor.configurations().statement(next))));
+                voter,
+                CoreCommands.endorse(
+                        voter.sign(executor.state().configurations().statement(next))));
     }
 
     /** Activates the proposed configuration. */
     void endorseAll() {
         idle(WINDOW);
-        KEYS.forEach(voter -> executor.toEndorse(voter.id())
+        KEYS.forEach(voter -> executor.state()
+                .toEndorse(voter.id())
                 .ifPresent(next -> endorse(voter, next).orThrow()));
         idle(WINDOW);
     }

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,6 +30,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
@@ -100,11 +100,14 @@ class HostilePartyTest {
     private int keys;
 
     private static ServiceHarness newGroup() {
-        return ServiceHarness.ofParties(
-                List.of("acme", "bolt", "cedar", "delta"),
-                3,
-                IdempotencyService.mount(Duration.ofHours(24), CAPACITY_BYTES),
-                Services.mount("shared", HostilePartyTest::define));
+        return ServiceHarness.ofParties(List.of("acme", "bolt", "cedar", "delta"), 3, mounts());
+    }
+
+    private static Mount[] mounts() {
+        return new Mount[] {
+            IdempotencyService.mount(Duration.ofHours(24), CAPACITY_BYTES),
+            Services.mount("shared", HostilePartyTest::define)
+        };
     }
 
     private static LeasedMap<Long, String> define(Definition service) {
@@ -169,15 +172,15 @@ class HostilePartyTest {
     }
 
     private Authority with(String party, ClientId key) {
-        Map<String, ClientId> next =
-                new TreeMap<>(executor.configuration().authority().orElseThrow().keysByParty());
+        Map<String, ClientId> next = new TreeMap<>(
+                executor.state().configuration().authority().orElseThrow().keysByParty());
         next.put(party, key);
         return Authority.ofParties(next, 3);
     }
 
     private ByteString envelope(Identity key, Object request) {
-        long number = executor.firstFreeOperation(key.id());
-        return new EnvelopeSigner(executor.configurations().groupId(), key, 1)
+        long number = executor.state().firstFreeOperation(key.id());
+        return new EnvelopeSigner(executor.state().configurations().groupId(), key, 1)
                 .at(group.agreedTimeMicros())
                 .sign(
                         number,
@@ -191,9 +194,9 @@ class HostilePartyTest {
 
     private Validation.Applicant applicant(ByteString envelope) {
         return new BatchValidation(
-                        new CheckedEnvelopes(
-                                new EnvelopeCheck(executor.configurations().groupId(), Ed25519.fastest())),
-                        () -> executor)
+                        new CheckedEnvelopes(new EnvelopeCheck(
+                                executor.state().configurations().groupId(), Ed25519.fastest())),
+                        () -> executor.state())
                 .admits(envelope, Digest.of(envelope));
     }
 
@@ -231,7 +234,7 @@ class HostilePartyTest {
 
     @Test
     void aPartyKeepsItsShareOfRequestIds() {
-        group.unwrap(BatchExecutor.class).storage().limitTo(4 * CAPACITY_BYTES);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(4 * CAPACITY_BYTES);
         var large = new IdempotencyService.ExecuteOnce(
                 "id", NamedRequest.TAG, NamedRequest.payloadOf(new Whose()), "x".repeat(SHARE_BYTES - 1_000), 0);
         assertTrue(RequestIds.execute(group.client(newClient("delta")), large).isFinal());
@@ -277,7 +280,8 @@ class HostilePartyTest {
     @Test
     void eachCopyOfAnEnvelopeThatIsNeverSpentCountsForItsParty() {
         RequestedOperation fetch = new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new Fetch()));
-        ByteString endless = new EnvelopeSigner(executor.configurations().groupId(), newClient("delta"))
+        ByteString endless = new EnvelopeSigner(
+                        executor.state().configurations().groupId(), newClient("delta"))
                 .sign(1, 1, Collections.nCopies(44, fetch));
         long before = usageOf("delta").orderedBytes();
         IntStream.range(0, 3).forEach(copy -> group.orderTogether(List.of(endless)));
@@ -285,7 +289,7 @@ class HostilePartyTest {
     }
 
     private PartyUsage usageOf(String party) {
-        return executor.partyUsage().stream()
+        return executor.state().partyUsage().stream()
                 .filter(usage -> usage.party().equals(party))
                 .findFirst()
                 .orElseThrow();
@@ -297,38 +301,41 @@ class HostilePartyTest {
         as("acme").revoke(stolen.id());
         ByteString old = envelope(newClient("acme"), new Whose());
         ByteString junk = envelope(stolen, new Whose());
-        PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
-        assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
+        TimedReplica replica = new TimedReplica(group, mounts());
         long before = usageOf("acme").orderedBytes();
         List.of(old, old, junk).forEach(each -> group.orderTogether(List.of(each)));
+        List.of(old, old, junk).forEach(replica::order);
         assertEquals(before + 2L * old.size() + junk.size(), usageOf("acme").orderedBytes());
         assertEquals(old.size() + junk.size(), usageOf("acme").disputableBytes());
-        assertEquals(Map.of("acme", Duration.ofNanos(1)), time.totals(executor));
+        assertEquals(Map.of("acme", Duration.ofNanos(1)), replica.totals());
     }
 
     @Test
     void aPartyPaysThreadTimeForEachPartOfAnUnfinishedEnvelope() {
         RequestedOperation costly = new RequestedOperation(
                 NamedRequest.TAG, NamedRequest.payloadOf(new Compute(EnvelopeWork.CLIENT_STEPS_MAX * 9 / 10)));
-        ByteString endless = new EnvelopeSigner(executor.configurations().groupId(), newClient("delta"))
+        ByteString endless = new EnvelopeSigner(
+                        executor.state().configurations().groupId(), newClient("delta"))
                 .sign(1, 1, Collections.nCopies(100, costly));
         Identity clerk = newClient("acme");
-        PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
-        assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
+        TimedReplica replica = new TimedReplica(group, mounts());
 
-        IntStream.range(0, 5).forEach(batch -> group.orderTogether(List.of(envelope(clerk, new Whose()), endless)));
-        assertEquals(Duration.ofNanos(5), time.totals(executor).get("delta"));
+        IntStream.range(0, 5).forEach(batch -> {
+            ByteString whose = envelope(clerk, new Whose());
+            group.orderTogether(List.of(whose, endless));
+            replica.order(whose, endless);
+        });
+        assertEquals(Duration.ofNanos(5), replica.totals().get("delta"));
     }
 
     @Test
     void aPartyPaysThreadTimeForItsTimers() {
         group.advance(Duration.ofSeconds(1));
         group.client(newClient("delta")).call(new Repeat(1));
-        PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
-        assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
+        TimedReplica replica = new TimedReplica(group, mounts());
 
-        IntStream.range(0, 5).forEach(second -> group.advance(Duration.ofSeconds(1)));
-        assertEquals(Map.of("delta", Duration.ofNanos(5)), time.totals(executor));
+        IntStream.range(0, 5).forEach(second -> replica.advance(Duration.ofSeconds(1)));
+        assertEquals(Map.of("delta", Duration.ofNanos(5)), replica.totals());
     }
 
     @Test
@@ -347,7 +354,7 @@ class HostilePartyTest {
             assertRefused("party is suspended", () -> group.client(key).call(new Runs(1)));
             ByteString orderedRead = CoreRequests.read(NamedRequest.TAG, NamedRequest.payloadOf(new Runs(1)));
             expect(CoreStatus.CLIENT_NOT_PERMITTED, group.execute(key, CoreRequests.TAG, orderedRead));
-            assertFalse(executor.mayRead(key.id(), "any topic"));
+            assertFalse(executor.state().mayRead(key.id(), "any topic"));
             assertTrue(applicant(key).isThrottled());
         }
         assertRefused("party is suspended", () -> newClient("delta"));
@@ -370,11 +377,11 @@ class HostilePartyTest {
         assertRefused("party is suspended", () -> group.client("renewed").call(new Whose()));
 
         BatchExecutor successor = newGroup().unwrap(BatchExecutor.class);
-        Authority parties = executor.configuration().authority().orElseThrow();
+        Authority parties = executor.state().configuration().authority().orElseThrow();
         Genesis genesis = new Genesis(
                 ServiceHarness.genesis().nonce(), ServiceHarness.genesis().replicas(), parties.keys(), 3);
-        successor.restore(executor.handOver(genesis, executor.rules(), group.sequence() + 1, 1));
-        assertTrue(successor.isSuspended(eve.id()));
+        successor.restore(executor.handOver(genesis, executor.state().rules(), group.sequence() + 1, 1));
+        assertTrue(successor.state().isSuspended(eve.id()));
     }
 
     @Test
@@ -402,7 +409,8 @@ class HostilePartyTest {
                         CoreCommands.clockReading(1),
                         CoreCommands.endorse(ByteString.copyFrom(new byte[1_000])),
                         CoreRequests.accuseOfVotes(ByteString.EMPTY))
-                .map(command -> new EnvelopeSigner(executor.configurations().groupId(), replica)
+                .map(command -> new EnvelopeSigner(
+                                executor.state().configurations().groupId(), replica)
                         .sign(9, 9, List.of(new RequestedOperation(CoreRequests.TAG, command))))
                 .toList();
         assertEquals(
@@ -425,10 +433,12 @@ class HostilePartyTest {
         for (long nowMicros : List.of(0L, 1_000_000L)) {
             assertEquals(
                     11,
-                    fanOut.receivers("topic", subscribers, executor, nowMicros).size() / 1_000);
+                    fanOut.receivers("topic", subscribers, executor.state(), nowMicros)
+                                    .size()
+                            / 1_000);
             assertEquals(
                     List.of(subscribers.get(0), clerk, clerk),
-                    fanOut.receivers("topic", subscribers, executor, nowMicros));
+                    fanOut.receivers("topic", subscribers, executor.state(), nowMicros));
         }
     }
 
@@ -439,7 +449,8 @@ class HostilePartyTest {
                 new ArrayList<>(Collections.nCopies(20_000, newClient("delta").id()));
         subscribers.addAll(Collections.nCopies(1_000, fellow));
 
-        List<ClientId> served = new EventFanOut<ClientId>(key -> key).receivers("topic", subscribers, executor, 0);
+        List<ClientId> served =
+                new EventFanOut<ClientId>(key -> key).receivers("topic", subscribers, executor.state(), 0);
 
         assertEquals(1_000, Collections.frequency(served, fellow));
     }
@@ -520,12 +531,13 @@ class HostilePartyTest {
 
         decide(authority -> authority.admit("echo", card, OptionalInt.of(3)));
         assertEquals("echo", group.client("echo").call(new Whose()));
-        assertEquals(card.replicaKey(), executor.turnOf(card.replicaKey()));
-        assertEquals("echo", executor.configuration().holder(1).orElseThrow().party());
-        assertTrue(executor.configuration().isStandby(2));
+        assertEquals(card.replicaKey(), executor.state().turnOf(card.replicaKey()));
+        assertEquals(
+                "echo", executor.state().configuration().holder(1).orElseThrow().party());
+        assertTrue(executor.state().configuration().isStandby(2));
         decide(authority -> authority.expel("echo", OptionalInt.empty(), /* mayLowerF= */ false));
-        assertEquals(Set.of(0), executor.configuration().members().keySet());
-        assertFalse(executor.permits(card.key()));
+        assertEquals(Set.of(0), executor.state().configuration().members().keySet());
+        assertFalse(executor.state().permits(card.key()));
     }
 
     @Test
@@ -557,7 +569,7 @@ class HostilePartyTest {
             long permits = 5L * PermitTable.PERMIT_BYTES;
             assertEquals(
                     ofAcme + permits + left * (ofAcme - permits) / 5,
-                    executor.storage().usedBytes());
+                    executor.state().storage().usedBytes());
         }
         assertEquals(ofAcme, as("acme").usage().get(0).storedBytes());
     }
@@ -581,7 +593,7 @@ class HostilePartyTest {
 
     @Test
     void aChangeOfOnePartyTakesNoReplicaOfAnother() {
-        Authority present = executor.configuration().authority().orElseThrow();
+        Authority present = executor.state().configuration().authority().orElseThrow();
         ClientId key = group.client("new").id();
         ByteString theft = AuthorityCommands.changeParties(
                         present,
@@ -596,7 +608,7 @@ class HostilePartyTest {
                         .execute(AuthorityCommands.TAG, theft)
                         .orThrow());
         ByteString account = AuthorityCommands.addStandby(
-                        1, executor.turnOf(newClient("acme").id()), "a:1")
+                        1, executor.state().turnOf(newClient("acme").id()), "a:1")
                 .runBy("delta")
                 .in(0);
         expect(
@@ -609,7 +621,7 @@ class HostilePartyTest {
         Identity eve = newClient("delta");
         RequestedOperation tenth = new RequestedOperation(
                 NamedRequest.TAG, NamedRequest.payloadOf(new Compute(EnvelopeWork.CLIENT_STEPS_MAX / 10)));
-        ByteString spread = new EnvelopeSigner(executor.configurations().groupId(), newClient("acme"))
+        ByteString spread = new EnvelopeSigner(executor.state().configurations().groupId(), newClient("acme"))
                 .sign(1, 1, Collections.nCopies(30, tenth));
         long before = usageOf("acme").orderedBytes();
         for (int batch = 0; batch < 31; batch++) {
@@ -634,7 +646,7 @@ class HostilePartyTest {
                             .execute(
                                     AuthorityCommands.TAG,
                                     seizure.runBy(named)
-                                            .in(executor.configuration().number())));
+                                            .in(executor.state().configuration().number())));
         }
         assertThrows(MoreApprovalsNeededException.class, () -> as("delta").remove(1, /* mayLowerF= */ false));
         assertEquals(

@@ -29,8 +29,8 @@ class JavaReleaseTest {
     /** The first replicas announce these releases. */
     private void announce(int... releases) {
         for (int replica = 0; replica < releases.length; replica++) {
-            ByteString announcement = group.executor
-                    .onJava(releases[replica], /* isShared= */ false)
+            int release = releases[replica];
+            ByteString announcement = group.fresh(options -> options.onJava(release, /* isShared= */ false))
                     .announcement();
             group.order(KEYS.get(replica), announcement).orThrow();
         }

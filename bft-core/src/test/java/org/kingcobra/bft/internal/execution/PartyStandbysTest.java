@@ -62,7 +62,8 @@ class PartyStandbysTest {
     }
 
     private Reply takeOver(int standby) {
-        Reply reply = group.order(KEYS.get(standby), CoreCommands.takeOver(group.executor.sequence()));
+        Reply reply = group.order(
+                KEYS.get(standby), CoreCommands.takeOver(group.executor.state().sequence()));
         group.endorseAll();
         return reply;
     }
@@ -79,7 +80,7 @@ class PartyStandbysTest {
 
     private AuthorityCommands.Command changeParties(
             Consumer<Map<String, ClientId>> edit, AuthorityCommands.Command... replicas) {
-        Authority present = group.executor.configuration().authority().orElseThrow();
+        Authority present = group.executor.state().configuration().authority().orElseThrow();
         Map<String, ClientId> keys = new TreeMap<>(present.keysByParty());
         edit.accept(keys);
         return AuthorityCommands.changeParties(present, Authority.ofParties(keys, 5), List.of(replicas));
@@ -191,13 +192,14 @@ class PartyStandbysTest {
     @Test
     void aStandbyDoesNotReplaceTheVoterOfAnotherParty() {
         sanction(0);
-        assertEquals(OptionalInt.empty(), group.executor.rankToTakeOver(IDS.get(7)));
+        assertEquals(OptionalInt.empty(), group.executor.state().rankToTakeOver(IDS.get(7)));
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(7));
         group.order(KEYS.get(7), CoreCommands.rejoin(Digest.of(ByteString.EMPTY).bytes()))
                 .orThrow();
         group.endorseAll();
         assertEquals(
-                List.of(0, 1, 2, 3, 4, 5, 6), group.executor.configuration().voters());
+                List.of(0, 1, 2, 3, 4, 5, 6),
+                group.executor.state().configuration().voters());
     }
 
     @Test
@@ -206,7 +208,8 @@ class PartyStandbysTest {
         takeOver(8).orThrow();
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(9));
         assertEquals(
-                List.of(0, 1, 3, 4, 5, 6, 8), group.executor.configuration().voters());
+                List.of(0, 1, 3, 4, 5, 6, 8),
+                group.executor.state().configuration().voters());
     }
 
     @Test
@@ -214,11 +217,12 @@ class PartyStandbysTest {
         sanction(1, 2);
         assertEquals(
                 List.of(OptionalInt.of(0), OptionalInt.of(0), OptionalInt.of(1)),
-                Lists.transform(IDS.subList(7, 10), group.executor::rankToTakeOver));
+                Lists.transform(IDS.subList(7, 10), group.executor.state()::rankToTakeOver));
         takeOver(9).orThrow();
         takeOver(7).orThrow();
         assertEquals(
-                List.of(0, 3, 4, 5, 6, 7, 9), group.executor.configuration().voters());
+                List.of(0, 3, 4, 5, 6, 7, 9),
+                group.executor.state().configuration().voters());
     }
 
     @Test
@@ -229,7 +233,7 @@ class PartyStandbysTest {
 
     private String adviceFor(int convicted) {
         List<FaultRecord.Entry> replicas = Lists.transform(
-                group.executor.faultRecord().replicas(),
+                group.executor.state().faultRecord().replicas(),
                 each -> new FaultRecord.Entry(
                         each.id(),
                         each.key(),

@@ -459,10 +459,11 @@ class PermitServiceTest {
         List.of("ada", "next", "acme")
                 .forEach(taken -> assertThrows(IllegalArgumentException.class, () -> recover(taken)));
         BatchExecutor successor = recover("recovered");
-        assertEquals(id("acme"), successor.requester(id("recovered")).client());
-        assertEquals(id("ada"), successor.requester(id("next")).client());
-        assertTrue(successor.permits(id("next")));
-        List.of("ada", "acme", "renewed").forEach(old -> assertFalse(successor.permits(id(old))));
+        assertEquals(id("acme"), successor.state().requester(id("recovered")).client());
+        assertEquals(id("ada"), successor.state().requester(id("next")).client());
+        assertTrue(successor.state().permits(id("next")));
+        List.of("ada", "acme", "renewed")
+                .forEach(old -> assertFalse(successor.state().permits(id(old))));
     }
 
     @Test
@@ -497,14 +498,14 @@ class PermitServiceTest {
                 genesis,
                 new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()),
                 List.of(COUNTS, IdempotencyService.mount()));
-        successor.restore(
-                group.unwrap(BatchExecutor.class).handOver(genesis, successor.rules(), group.sequence() + 1, 1));
+        successor.restore(group.unwrap(BatchExecutor.class)
+                .handOver(genesis, successor.state().rules(), group.sequence() + 1, 1));
         return successor;
     }
 
     @Test
     void permitsFillOnlyTheQuotaOfTheirParty() {
-        group.unwrap(BatchExecutor.class).storage().limitTo(24 << 10);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(24 << 10);
         IntStream.range(1, 7).forEach(i -> call("acme", consent("customer " + i, "acme")));
         assertRefused(CoreReason.SHARE_FULL, "acme", consent("ben", "acme"));
         assertRefused(CoreStatus.CLIENT_NOT_PERMITTED, "ben", new Count());
@@ -515,7 +516,7 @@ class PermitServiceTest {
 
     @Test
     void aStolenRecoveryRegistrarLeavesItsPartyRoomToRecoverTheVictim() {
-        group.unwrap(BatchExecutor.class).storage().limitTo(32 << 10);
+        group.unwrap(BatchExecutor.class).state().storage().limitTo(32 << 10);
         appoint("desk", Role.RECOVERY_REGISTRAR);
         call("acme", new AssignRole(id("ada"), Role.CUSTOMER));
         assertTrue(IntStream.range(0, 100)

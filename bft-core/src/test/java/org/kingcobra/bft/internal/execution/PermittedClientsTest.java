@@ -92,17 +92,20 @@ class PermittedClientsTest {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
         assertEquals(
                 Validation.Verdict.VALID,
-                validation().judge(Batch.of(List.of(depositForAlice(ALICE))), group.executor.sequence() + 1));
+                validation()
+                        .judge(
+                                Batch.of(List.of(depositForAlice(ALICE))),
+                                group.executor.state().sequence() + 1));
     }
 
     private BatchValidation validation() {
-        return new BatchValidation(new CheckedEnvelopes(CHECK), () -> group.executor);
+        return new BatchValidation(new CheckedEnvelopes(CHECK), () -> group.executor.state());
     }
 
     private OrderingReplica replica(int replicaId) {
         return new OrderingReplica(
                 new OrderingReplica.Replica(
-                        Membership.first(group.executor.configurations(), Ed25519.fastest()),
+                        Membership.first(group.executor.state().configurations(), Ed25519.fastest()),
                         replicaId,
                         KEYS.get(replicaId)),
                 OrderSettings.DEFAULT,

@@ -110,7 +110,7 @@ class PortalTest {
     }
 
     private final ServiceHarness group = ServiceHarness.ofParties(List.of("acme", "bolt", "cedar"), 2, COUNTS);
-    private final BatchExecutor state = group.unwrap(BatchExecutor.class);
+    private final BatchExecutor executor = group.unwrap(BatchExecutor.class);
     private final Client portal = group.client(PORTAL);
     private final Client ada = portal.as(ADA);
     private final UserRequest.Signer signer = new UserRequest.Signer(portal.groupId(), PORTAL.id(), ADA, 0);
@@ -129,7 +129,8 @@ class PortalTest {
     }
 
     private ByteString signedNow(Identity user, long id) {
-        return new UserRequest.Signer(portal.groupId(), PORTAL.id(), user, state.agreedTimeMicros())
+        return new UserRequest.Signer(
+                        portal.groupId(), PORTAL.id(), user, executor.state().agreedTimeMicros())
                 .command(id, RequestedOperation.of(COUNT));
     }
 
@@ -145,7 +146,8 @@ class PortalTest {
 
     /** The bytes of the executor's own state that are charged to clients. */
     private static long chargedBytes(BatchExecutor executor) {
-        return requireNonNull(executor.storage().usage().get(CoreState.NAME)).bytes();
+        return requireNonNull(executor.state().storage().usage().get(CoreState.NAME))
+                .bytes();
     }
 
     private List<String> deliver(ByteString... requests) {
@@ -153,9 +155,10 @@ class PortalTest {
     }
 
     private Proven.Answered proven(Receipt<?> receipt) {
-        return (Proven.Answered) ProofFile.verify(receipt.file(), state.configurations())
-                .toOptional()
-                .orElseThrow();
+        return (Proven.Answered)
+                ProofFile.verify(receipt.file(), executor.state().configurations())
+                        .toOptional()
+                        .orElseThrow();
     }
 
     private static void assertNotPermitted(Client user) {
@@ -207,33 +210,33 @@ class PortalTest {
         ByteString first = signed(1, COUNT);
         deliver(first);
         fillIdsOf(ADA);
-        long full = chargedBytes(state);
+        long full = chargedBytes(executor);
         assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(first));
         assertEquals(2 + IDS_MAX, ada.call(COUNT));
-        assertEquals(full, chargedBytes(state));
+        assertEquals(full, chargedBytes(executor));
         group.runTo(Limits.ENVELOPE_LIFETIME_MICROS);
         assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(first));
     }
 
     @Test
     void idsAreChargedUntilTheirDeadlines() {
-        long before = chargedBytes(state);
+        long before = chargedBytes(executor);
         deliver(signed(1, COUNT), signed(2, COUNT), signed(3, COUNT));
         group.runTo(5);
         ByteString later = signedNow(ADA, 4);
         deliver(later);
-        long most = chargedBytes(state);
+        long most = chargedBytes(executor);
         group.runTo(Limits.ENVELOPE_LIFETIME_MICROS + 5);
-        assertTrue(before < chargedBytes(state) && chargedBytes(state) < most);
+        assertTrue(before < chargedBytes(executor) && chargedBytes(executor) < most);
         assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(later));
         group.runTo(Limits.ENVELOPE_LIFETIME_MICROS + 6);
-        assertEquals(before, chargedBytes(state));
+        assertEquals(before, chargedBytes(executor));
     }
 
     @Test
     void aUserWithoutFreeStorageIsStillServed() {
         ada.call(COUNT);
-        state.storage().limitTo(0);
+        executor.state().storage().limitTo(0);
         assertTrue(assertThrows(RefusedException.class, () -> portal.as(BEN).call(COUNT))
                 .is(CoreStatus.STORAGE_QUOTA_EXHAUSTED));
         for (int count = 2; count < 10; count++) {
@@ -247,7 +250,7 @@ class PortalTest {
         BatchExecutor old = lost.unwrap(BatchExecutor.class);
         RequestedOperation carrier = new RequestedOperation(
                 UserRequest.TAG,
-                new UserRequest.Signer(old.configurations().groupId(), PORTAL.id(), ADA, 0)
+                new UserRequest.Signer(old.state().configurations().groupId(), PORTAL.id(), ADA, 0)
                         .command(1, RequestedOperation.of(COUNT)));
         assertTrue(untyped(lost.client(PORTAL))
                 .execute(carrier.service(), carrier.payload())
@@ -256,8 +259,11 @@ class PortalTest {
         Identity replica = identity("successor");
         Genesis genesis = new Genesis(ServiceHarness.genesis().nonce(), List.of(replica.id()));
         BatchExecutor next = new BatchExecutor(
-                genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), List.of(COUNTS), old.rules());
-        next.restore(old.handOver(genesis, old.rules(), old.sequence() + 1, 0));
+                genesis,
+                new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()),
+                List.of(COUNTS),
+                ExecutorOptions.preset(old.state().rules()).build());
+        next.restore(old.handOver(genesis, old.state().rules(), old.state().sequence() + 1, 0));
         assertTrue(chargedBytes(next) > 0);
         assertEquals(UserAdmission.invalid(), order(next, PORTAL, carrier));
         ByteString reading = CoreCommands.clockReading(Limits.ENVELOPE_LIFETIME_MICROS + 1);
@@ -266,12 +272,14 @@ class PortalTest {
     }
 
     private static Reply order(BatchExecutor executor, Identity sender, RequestedOperation operation) {
-        long number = Limits.operationMax(executor.sequence() + 1);
-        ByteString envelope = new EnvelopeSigner(executor.configurations().groupId(), sender)
+        long number = Limits.operationMax(executor.state().sequence() + 1);
+        ByteString envelope = new EnvelopeSigner(
+                        executor.state().configurations().groupId(), sender)
                 .sign(number, number, List.of(operation));
         List<Reply> replies = new ArrayList<>();
         executor.apply(
-                new DecidedBatch(executor.sequence() + 1, List.of(envelope)), (id, asked, reply) -> replies.add(reply));
+                new DecidedBatch(executor.state().sequence() + 1, List.of(envelope)),
+                (id, asked, reply) -> replies.add(reply));
         return replies.get(0);
     }
 
@@ -371,19 +379,19 @@ class PortalTest {
         RequestedOperation forged = new RequestedOperation(
                 UserRequest.TAG, valid.substring(0, valid.size() - 8).concat(ByteString.copyFrom(new byte[8])));
         long cost = UserAdmission.stepsToVerify(forged);
-        assertEquals(UserAdmission.invalid(), state.read(PORTAL.id(), forged.service(), forged.payload()));
-        assertEquals(cost, state.readSteps());
+        assertEquals(UserAdmission.invalid(), executor.state().read(PORTAL.id(), forged.service(), forged.payload()));
+        assertEquals(cost, executor.state().readSteps());
 
         ByteString envelope = new EnvelopeSigner(portal.groupId(), PORTAL)
                 .sign(1, 1, List.of(forged, new RequestedOperation(UserRequest.TAG, valid)));
         List<ClientId> callers = new ArrayList<>();
-        BatchOutcome batch = state.apply(
-                DecidedBatch.wrapping(state.sequence() + 1, List.of(envelope.toByteArray())),
+        BatchOutcome batch = executor.apply(
+                DecidedBatch.wrapping(executor.state().sequence() + 1, List.of(envelope.toByteArray())),
                 (id, operation, reply) -> callers.add(id.client()));
-        assertEquals(state.turnOf(PORTAL.id()), batch.work().get(0).account());
+        assertEquals(executor.state().turnOf(PORTAL.id()), batch.work().get(0).account());
         assertTrue(batch.work().get(0).steps() > 2 * cost);
         assertEquals(List.of(PORTAL.id(), ADA.id()), callers);
-        OfflineVerifier verifier = new OfflineVerifier(state.configurations(), Ed25519.fastest());
+        OfflineVerifier verifier = new OfflineVerifier(executor.state().configurations(), Ed25519.fastest());
         for (int i = 0; i < 2; i++) {
             assertEquals(
                     callers.get(i),

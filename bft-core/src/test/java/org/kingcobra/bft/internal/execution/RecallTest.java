@@ -53,7 +53,7 @@ class RecallTest {
     private List<BatchOutcome.Answer> order(
             Identity key, long instance, long first, long floor, List<RequestedOperation> operations) {
         ByteString envelope = new EnvelopeSigner(GENESIS.groupId(), key, instance).sign(first, floor, operations);
-        return executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())))
+        return executor.apply(DecidedBatch.wrapping(executor.state().sequence() + 1, List.of(envelope.toByteArray())))
                 .leaves();
     }
 

@@ -43,10 +43,15 @@ class RejoinTest {
 
     private final Map<Identity, Long> numbers = new TreeMap<>(java.util.Comparator.comparing(Identity::id));
     private BatchExecutor executor = newExecutor();
-    private BatchOutcome execution = new BatchOutcome(0, executor.chainHead(), List.of(), new MerkleTree(List.of()));
+    private BatchOutcome execution =
+            new BatchOutcome(0, executor.state().chainHead(), List.of(), new MerkleTree(List.of()));
 
     private static BatchExecutor newExecutor() {
-        return new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), RULES);
+        return new BatchExecutor(
+                GENESIS,
+                CHECK,
+                List.of(Register.MOUNT),
+                ExecutorOptions.preset(RULES).build());
     }
 
     private static ByteString nonce(int first) {
@@ -66,7 +71,8 @@ class RejoinTest {
     }
 
     private int order(ByteString envelope) {
-        execution = executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
+        execution =
+                executor.apply(DecidedBatch.wrapping(executor.state().sequence() + 1, List.of(envelope.toByteArray())));
         try {
             return Leaf.parseFrom(execution.leaves().get(0).leaf())
                     .getReply()
@@ -78,22 +84,23 @@ class RejoinTest {
     }
 
     private void idleUpTo(long sequence) {
-        while (executor.sequence() < sequence) {
-            executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of()));
+        while (executor.state().sequence() < sequence) {
+            executor.apply(DecidedBatch.wrapping(executor.state().sequence() + 1, List.of()));
         }
     }
 
     @Test
     void aNewIncarnationIsAMemberAWindowLater() {
         assertEquals(
-                new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0, List.of()), executor.membership());
+                new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0, List.of()),
+                executor.state().membership());
         assertEquals(CoreStatus.DONE.code(), rejoin(REPLICAS.get(2), SECOND));
         MembershipChange next = new MembershipChange(1, 4, List.of(FIRST, FIRST, SECOND, FIRST), 0, List.of());
-        assertEquals(0, executor.membership().id());
-        assertEquals(Optional.of(next), executor.nextMembership());
+        assertEquals(0, executor.state().membership().id());
+        assertEquals(Optional.of(next), executor.state().nextMembership());
         idleUpTo(3);
-        assertEquals(next, executor.membership());
-        assertEquals(Optional.empty(), executor.nextMembership());
+        assertEquals(next, executor.state().membership());
+        assertEquals(Optional.empty(), executor.state().nextMembership());
     }
 
     @Test
@@ -112,7 +119,7 @@ class RejoinTest {
         assertEquals(CoreStatus.REJOINED_ALREADY.code(), rejoin(REPLICAS.get(2), SECOND));
         idleUpTo(20);
         assertEquals(CoreStatus.REJOINED_ALREADY.code(), rejoin(REPLICAS.get(2), SECOND));
-        assertEquals(1, executor.membership().id());
+        assertEquals(1, executor.state().membership().id());
     }
 
     @Test
@@ -127,7 +134,7 @@ class RejoinTest {
         assertEquals(List.of(), execution.waitingOn());
         assertEquals(
                 List.of(FIRST, THIRD, SECOND, FIRST),
-                executor.nextMembership().orElseThrow().nonces());
+                executor.state().nextMembership().orElseThrow().nonces());
     }
 
     @Test
@@ -150,26 +157,30 @@ class RejoinTest {
     @Test
     void aWaitingReplicaRejoinsAfterAtMostOneRejoinOfEachFaultyOne() {
         ExecutionLimits shortest = new ExecutionLimits(3, 3);
-        executor = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), shortest);
+        executor = new BatchExecutor(
+                GENESIS,
+                CHECK,
+                List.of(Register.MOUNT),
+                ExecutorOptions.preset(shortest).build());
         assertEquals(CoreStatus.DONE.code(), rejoin(REPLICAS.get(2), nonce(100)));
         ByteString waiting = rejoin(REPLICAS.get(1), SECOND, 1, 1);
-        for (int i = 0; !executor.membership().nonces().get(1).equals(SECOND); i++) {
+        for (int i = 0; !executor.state().membership().nonces().get(1).equals(SECOND); i++) {
             assertTrue(i < 2 * shortest.window(), "it must have got its turn");
             ByteString faulty = rejoin(REPLICAS.get(2), nonce(i), i + 2, i + 2);
             executor.apply(DecidedBatch.wrapping(
-                    executor.sequence() + 1, List.of(faulty.toByteArray(), waiting.toByteArray())));
+                    executor.state().sequence() + 1, List.of(faulty.toByteArray(), waiting.toByteArray())));
         }
     }
 
     @Test
     void aRestoredExecutorKnowsTheMembershipsAndRefusesAlike() throws MalformedStateException {
         rejoin(REPLICAS.get(2), SECOND);
-        MembershipChange next = executor.nextMembership().orElseThrow();
+        MembershipChange next = executor.state().nextMembership().orElseThrow();
         BatchExecutor restored = newExecutor();
         restored.restore(executor.snapshot());
-        assertEquals(executor.stateRoots(), restored.stateRoots());
+        assertEquals(executor.state().stateRoots(), restored.state().stateRoots());
         executor = restored;
-        assertEquals(Optional.of(next), executor.nextMembership());
+        assertEquals(Optional.of(next), executor.state().nextMembership());
         assertEquals(CoreStatus.CHANGE_PENDING.code(), rejoin(REPLICAS.get(1), THIRD));
         idleUpTo(20);
         assertEquals(CoreStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
@@ -181,14 +192,14 @@ class RejoinTest {
         requestCheckpoint(REPLICAS.get(0));
         requestCheckpoint(ServiceHarness.identity("client"));
         idleUpTo(RULES.checkpointInterval());
-        assertNotEquals(executor.sequence(), executor.changedAt());
+        assertNotEquals(executor.state().sequence(), executor.state().changedAt());
 
         requestCheckpoint(REPLICAS.get(1));
-        assertNotEquals(executor.sequence(), executor.changedAt());
+        assertNotEquals(executor.state().sequence(), executor.state().changedAt());
         requestCheckpoint(REPLICAS.get(2));
         assertEquals(Map.of(), execution.checksums());
         idleUpTo(2L * RULES.checkpointInterval());
-        assertEquals(executor.sequence(), executor.changedAt());
+        assertEquals(executor.state().sequence(), executor.state().changedAt());
     }
 
     private void requestCheckpoint(Identity signer) {

@@ -15,7 +15,6 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.Release;
@@ -59,9 +58,14 @@ class ReleaseMigrationTest {
     private static BatchExecutor executor(int release, long fee) {
         Mount till = Services.mount("till", service -> new Till(service, release, fee))
                 .withVersions(release, release);
-        return BatchExecutor.upgradable(GENESIS, CHECK, List.of(till), LIMITS, Ed25519.fastest())
-                .onJava(17, /* isShared= */ false)
-                .asRelease(release);
+        return new BatchExecutor(
+                GENESIS,
+                CHECK,
+                List.of(till),
+                ExecutorOptions.upgradable(LIMITS)
+                        .onJava(17, /* isShared= */ false)
+                        .asRelease(release)
+                        .build());
     }
 
     @BeforeEach
@@ -86,7 +90,7 @@ class ReleaseMigrationTest {
     private StateImage halt() {
         set(NEXT).orThrow();
         assertEquals(Release.NUMBER, group.executor.nextPlatform().release());
-        group.idle(INTERVAL - (int) group.executor.sequence());
+        group.idle(INTERVAL - (int) group.executor.state().sequence());
         assertEquals(NEXT, group.executor.nextPlatform().release());
         return group.executor.snapshot();
     }
@@ -99,8 +103,8 @@ class ReleaseMigrationTest {
         assertEquals(halted.summary(), group.executor.snapshot().summary());
 
         assertEquals(700, deposit(1));
-        assertEquals(NEXT, group.executor.services().get(0).activeVersion());
-        assertEquals(INTERVAL + 1, group.executor.services().get(0).sinceSequence());
+        assertEquals(NEXT, group.executor.state().services().get(0).activeVersion());
+        assertEquals(INTERVAL + 1, group.executor.state().services().get(0).sinceSequence());
 
         StateImage migrated = group.executor.snapshot();
         group.executor = executor(NEXT, 0);
@@ -139,7 +143,7 @@ class ReleaseMigrationTest {
         GovernedExecutor.expect(CoreStatus.MALFORMED_COMMAND, set(10 * NEXT));
         set(NEXT).orThrow();
         set(Release.NUMBER).orThrow();
-        group.idle(INTERVAL - (int) group.executor.sequence());
+        group.idle(INTERVAL - (int) group.executor.state().sequence());
 
         assertEquals(Release.NUMBER, group.executor.nextPlatform().release());
     }

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.untyped.CheckedFactory;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
@@ -31,8 +30,12 @@ class ServiceArgumentsTest {
     }
 
     private static BatchExecutor executor(Mount mount) {
-        return BatchExecutor.upgradable(
-                GENESIS, CHECK, List.of(mount), new ExecutionLimits(GovernedExecutor.WINDOW, 10), Ed25519.fastest());
+        return new BatchExecutor(
+                GENESIS,
+                CHECK,
+                List.of(mount),
+                ExecutorOptions.upgradable(new ExecutionLimits(GovernedExecutor.WINDOW, 10))
+                        .build());
     }
 
     private static Mount shop(int newestVersion, String name, long value) {

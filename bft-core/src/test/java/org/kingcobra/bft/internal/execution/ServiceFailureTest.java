@@ -114,9 +114,9 @@ class ServiceFailureTest {
         List<Breaker> declined = new ArrayList<>();
         executor.decline(() -> declined, declined::add);
 
-        assertEquals(BatchExecutor.DECLINED, executor.read(Shelf.TAG, ByteString.copyFromUtf8("overflow")));
+        assertEquals(GroupState.DECLINED, executor.state().read(Shelf.TAG, ByteString.copyFromUtf8("overflow")));
 
-        assertEquals(BatchExecutor.DECLINED, executor.read(Shelf.TAG, ByteString.EMPTY));
+        assertEquals(GroupState.DECLINED, executor.state().read(Shelf.TAG, ByteString.EMPTY));
         assertTrue(execute("a book").isDone());
     }
 
@@ -127,7 +127,7 @@ class ServiceFailureTest {
                 null,
                 () -> {
                     for (int deeper = 0; deeper < 300; deeper++) { // The overflow happens at another point each time.
-                        assertEquals(BatchExecutor.DECLINED, readBelow(deeper));
+                        assertEquals(GroupState.DECLINED, readBelow(deeper));
                         assertEquals(
                                 Map.of(), harness.service(Shelf.class).numbers.view(), "after " + deeper);
                     }
@@ -143,7 +143,7 @@ class ServiceFailureTest {
 
     private Reply readBelow(int calls) {
         return calls == 0
-                ? harness.unwrap(BatchExecutor.class).read(Shelf.TAG, ByteString.copyFromUtf8("recurse"))
+                ? harness.unwrap(BatchExecutor.class).state().read(Shelf.TAG, ByteString.copyFromUtf8("recurse"))
                 : readBelow(calls - 1);
     }
 
@@ -163,7 +163,7 @@ class ServiceFailureTest {
 
     @Test
     void aReadThatFailsIsReportedWithTheNextBatch() {
-        Reply reply = harness.unwrap(BatchExecutor.class).read(Shelf.TAG, ByteString.copyFromUtf8("assertion"));
+        Reply reply = harness.unwrap(BatchExecutor.class).state().read(Shelf.TAG, ByteString.copyFromUtf8("assertion"));
         assertEquals(Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()), reply);
         execute("a book");
         assertEquals(1, harness.failures().size());

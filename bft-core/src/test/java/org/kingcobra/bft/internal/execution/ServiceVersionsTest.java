@@ -26,7 +26,6 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.ServiceRange;
@@ -58,8 +57,12 @@ class ServiceVersionsTest {
     }
 
     private static BatchExecutor newExecutor(Mount... mounts) {
-        return BatchExecutor.upgradable(
-                GENESIS, CHECK, List.of(mounts), new ExecutionLimits(GovernedExecutor.WINDOW, 10), Ed25519.fastest());
+        return new BatchExecutor(
+                GENESIS,
+                CHECK,
+                List.of(mounts),
+                ExecutorOptions.upgradable(new ExecutionLimits(GovernedExecutor.WINDOW, 10))
+                        .build());
     }
 
     private Reply announce(int replicaId, Mount... mounts) {
@@ -87,13 +90,17 @@ class ServiceVersionsTest {
     }
 
     private ServiceStatus shop() {
-        return group.executor.services().get(0);
+        return group.executor.state().services().get(0);
     }
 
     private List<Reply> orderTogether(ByteString... envelopes) {
         List<byte[]> batch =
                 List.of(envelopes).stream().map(ByteString::toByteArray).toList();
-        return group.executor.apply(DecidedBatch.wrapping(group.executor.sequence() + 1, batch)).leaves().stream()
+        return group
+                .executor
+                .apply(DecidedBatch.wrapping(group.executor.state().sequence() + 1, batch))
+                .leaves()
+                .stream()
                 .map(answer -> EnvelopeAnswer.parse(answer.leaf())
                         .orElseThrow()
                         .replies()
@@ -123,7 +130,7 @@ class ServiceVersionsTest {
         assertEquals("1", send(Shop.TAG, "add").text());
         assertEquals(
                 List.of(2, 0),
-                group.executor.services().stream()
+                group.executor.state().services().stream()
                         .map(ServiceStatus::activeVersion)
                         .toList());
     }
@@ -133,7 +140,7 @@ class ServiceVersionsTest {
         announce(3, OLD).orThrow();
         announce(List.of(0, 1, 2), NEW);
         send(Shop.TAG, "add").orThrow();
-        assertEquals(1, restored(OLD).services().get(0).activeVersion());
+        assertEquals(1, restored(OLD).state().services().get(0).activeVersion());
     }
 
     @Test
@@ -141,7 +148,7 @@ class ServiceVersionsTest {
         announce(0, NEW.withVersions(2, 2)).orThrow();
         announce(1, NEW.withVersions(1, 9)).orThrow();
         announce(3, OLD).orThrow();
-        assertFalse(group.executor.hasServices());
+        assertFalse(group.executor.state().hasServices());
         announce(2, NEW).orThrow();
         assertEquals(2, shop().activeVersion());
     }
@@ -162,13 +169,13 @@ class ServiceVersionsTest {
             bootstrapped
                     .order(KEYS.get(1), newExecutor(NEW, BILLING).announcement())
                     .orThrow();
-            assertFalse(bootstrapped.executor.hasServices());
+            assertFalse(bootstrapped.executor.state().hasServices());
             bootstrapped
                     .order(KEYS.get(2), newExecutor(OLD, billing).announcement())
                     .orThrow();
             assertEquals(
                     List.of(1, 1),
-                    bootstrapped.executor.services().stream()
+                    bootstrapped.executor.state().services().stream()
                             .map(ServiceStatus::activeVersion)
                             .toList());
         }
@@ -180,8 +187,8 @@ class ServiceVersionsTest {
         group.executor = newExecutor(fee.apply(1));
         announce(List.of(0, 1), fee.apply(1));
         announce(List.of(2, 3), fee.apply(2));
-        assertFalse(group.executor.hasServices());
-        List<String> differences = group.executor.differencesFromFounders();
+        assertFalse(group.executor.state().hasServices());
+        List<String> differences = group.executor.state().differencesFromFounders();
         assertEquals(2, differences.size());
         assertTrue(
                 differences.get(0).matches("replica 2 runs .* till, .* differs in the setting fee .*"),
@@ -192,7 +199,7 @@ class ServiceVersionsTest {
     void oneAnnouncerCannotGiveAVersionTheCollectionsOfTheNext() throws MalformedStateException {
         announce(List.of(0, 1), NEW);
         announce(3, NEW.withVersions(1, 1)).orThrow();
-        assertEquals(1, restored(OLD).services().get(0).activeVersion());
+        assertEquals(1, restored(OLD).state().services().get(0).activeVersion());
     }
 
     @Test
@@ -205,7 +212,10 @@ class ServiceVersionsTest {
         expect(
                 CoreStatus.MALFORMED_COMMAND,
                 orderTogether(last, command(Shop.TAG, "price")).get(1));
-        assertEquals(new ServiceStatus(Shop.TAG, "shop", 1, 2, 2, group.executor.sequence() + 1, List.of()), shop());
+        assertEquals(
+                new ServiceStatus(
+                        Shop.TAG, "shop", 1, 2, 2, group.executor.state().sequence() + 1, List.of()),
+                shop());
         assertEquals("1", send(Shop.TAG, "price").text());
     }
 
@@ -215,12 +225,12 @@ class ServiceVersionsTest {
         List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(5)));
         assertEquals(
                 "version 1 at 0",
-                group.executor.read(Shop.TAG, ByteString.EMPTY).text());
+                group.executor.state().read(Shop.TAG, ByteString.EMPTY).text());
         announce(List.of(0, 1, 2, 3), NEW);
         List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(7)));
         assertEquals(
                 "version 2 at 7",
-                group.executor.read(Shop.TAG, ByteString.EMPTY).text());
+                group.executor.state().read(Shop.TAG, ByteString.EMPTY).text());
     }
 
     @Test
@@ -230,7 +240,7 @@ class ServiceVersionsTest {
         BatchExecutor old = restored(OLD);
         for (ByteString envelope :
                 List.of(command(Shop.TAG, "add"), command(Shop.TAG, "price"), command(BILLING.tag(), "add"))) {
-            old.apply(DecidedBatch.wrapping(old.sequence() + 1, List.of(envelope.toByteArray())));
+            old.apply(DecidedBatch.wrapping(old.state().sequence() + 1, List.of(envelope.toByteArray())));
             group.order(envelope);
             assertEquals(group.executor.snapshot(), old.snapshot());
         }
@@ -239,9 +249,9 @@ class ServiceVersionsTest {
                 CoreRequests.TAG,
                 AuthorityCommands.upgrade(Shop.TAG, 2).in(0));
         assertIncompatible(
-                "version 2 of the service shop from batch " + (old.sequence() + 2)
+                "version 2 of the service shop from batch " + (old.state().sequence() + 2)
                         + ", but this replica runs only version 1",
-                () -> old.apply(DecidedBatch.wrapping(old.sequence() + 1, List.of(order.toByteArray()))));
+                () -> old.apply(DecidedBatch.wrapping(old.state().sequence() + 1, List.of(order.toByteArray()))));
     }
 
     @Test
@@ -378,7 +388,7 @@ class ServiceVersionsTest {
         assertEquals(List.of(3), shop().awaitedVoters());
         group.change(AuthorityCommands.remove(3, true));
         assertEquals(2, shop().activeVersion());
-        assertEquals(group.executor.membership().configuredAt(), shop().sinceSequence());
+        assertEquals(group.executor.state().membership().configuredAt(), shop().sinceSequence());
     }
 
     @Test

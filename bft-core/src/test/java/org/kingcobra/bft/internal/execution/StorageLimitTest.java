@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -36,13 +37,17 @@ class StorageLimitTest {
     /** The first replicas announce that they can hold these limits. */
     private void announce(int... mebibytes) {
         for (int replica = 0; replica < mebibytes.length; replica++) {
-            group.order(
-                            KEYS.get(replica),
-                            group.executor
-                                    .holding(mebibytes[replica], limits -> {})
-                                    .announcement())
+            group.order(KEYS.get(replica), holding(mebibytes[replica]).announcement())
                     .orThrow();
         }
+    }
+
+    /** Restarts the executor with another heap. */
+    private BatchExecutor holding(int mebibytes) {
+        BatchExecutor restarted = group.fresh(options -> options.holding(mebibytes, limits -> {}));
+        assertDoesNotThrow(() -> restarted.restore(group.executor.snapshot()));
+        group.executor = restarted;
+        return restarted;
     }
 
     private Reply set(Identity sender, String value) {
@@ -51,7 +56,7 @@ class StorageLimitTest {
     }
 
     private long limitMebibytes() {
-        return group.executor.storage().bytesMax() >> 20;
+        return group.executor.state().storage().bytesMax() >> 20;
     }
 
     @Test
@@ -81,9 +86,7 @@ class StorageLimitTest {
                         + " have not announced that much: restart them with a larger -Xmx, or replace them",
                 set(AUTHORITY, "2561").explanation());
         assertFalse(group.executor.lacksAnnouncement(KEYS.get(3).id()));
-        assertTrue(group.executor
-                .holding(5_000, limits -> {})
-                .lacksAnnouncement(KEYS.get(3).id()));
+        assertTrue(holding(5_000).lacksAnnouncement(KEYS.get(3).id()));
         announce(5_000, 5_000, 5_000, 5_000);
         set(AUTHORITY, "2561").orThrow();
     }
@@ -100,7 +103,7 @@ class StorageLimitTest {
         Attestation.Builder nonsense = Attestation.newBuilder()
                 .setGroup(GENESIS.groupId().bytes())
                 .setReplica(3)
-                .setSequence(group.executor.sequence());
+                .setSequence(group.executor.state().sequence());
         group.order(
                         AUTHORITY,
                         CoreRequests.accuseOfReply(SignedReplies.alone(KEYS.get(3), nonsense, ByteString.EMPTY), 0))
@@ -146,9 +149,9 @@ class StorageLimitTest {
     void aJoiningReplicaChecksItsHeapAgainstTheRaisedLimit() {
         announce(20_000, 20_000, 20_000, 20_000);
         set(AUTHORITY, "20000").orThrow();
-        BatchExecutor joining = new GovernedExecutor(GENESIS, FOR_128_MIB).executor.holding(1_280, limits -> {
+        BatchExecutor joining = group.fresh(options -> options.holding(1_280, limits -> {
             throw new IllegalStateException("needs " + (limits.heapBytes() >> 20));
-        });
+        }));
         assertEquals(
                 "needs 2000",
                 assertThrows(IllegalStateException.class, () -> joining.restore(group.executor.snapshot()))

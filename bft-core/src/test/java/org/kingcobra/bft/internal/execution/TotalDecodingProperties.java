@@ -162,8 +162,8 @@ class TotalDecodingProperties {
             assertFalse(String.valueOf(e.getMessage()).isEmpty());
             return;
         }
-        fresh.stateRoots();
-        fresh.apply(DecidedBatch.wrapping(fresh.sequence() + 1, List.of(GENUINE.toByteArray())));
+        fresh.state().stateRoots();
+        fresh.apply(DecidedBatch.wrapping(fresh.state().sequence() + 1, List.of(GENUINE.toByteArray())));
     }
 
     /** One of its pages, or the summary. */

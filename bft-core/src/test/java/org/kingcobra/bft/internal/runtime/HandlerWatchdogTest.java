@@ -114,7 +114,7 @@ class HandlerWatchdogTest {
                         new EnvelopeSigner(GENESIS.groupId(), CLIENT).sign(1, 1, List.of(plan)),
                         new EnvelopeSigner(GENESIS.groupId(), REPLICA).sign(1, 1, List.of(reading)))));
         countMonths(100);
-        executor.read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(seconds)));
+        executor.state().read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(seconds)));
         countMonths(100);
     }
 
@@ -139,7 +139,7 @@ class HandlerWatchdogTest {
     private void runBatchOfPlans(int count, int seconds) {
         RequestedOperation plan =
                 new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new PlanLoan(seconds)));
-        long batch = executor.sequence() + 1;
+        long batch = executor.state().sequence() + 1;
         long first = (batch - 1) * count + 1;
         executor.apply(new DecidedBatch(
                 batch,
@@ -188,7 +188,7 @@ class HandlerWatchdogTest {
         assertEquals(0, watchdog.limitedSeconds());
 
         factor = 10;
-        executor.read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(70)));
+        executor.state().read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(70)));
 
         assertEquals(71, watchdog.limitedSeconds());
     }
@@ -224,7 +224,7 @@ class HandlerWatchdogTest {
     void aQueryThatExhaustsTheHeapIsGivenUp() {
         assertThrows(
                 VirtualMachineError.class,
-                () -> executor.read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(-1))));
+                () -> executor.state().read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(-1))));
 
         assertEquals(List.of("Forecast in batch 0 has exhausted the heap"), givenUp);
     }

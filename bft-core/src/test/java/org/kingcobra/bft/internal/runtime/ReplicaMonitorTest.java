@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.node.replica.SplitDetector;
 import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.bft.model.ClientId;
@@ -304,7 +305,8 @@ class ReplicaMonitorTest {
 
     @Test
     void aClaimAboutBatchZeroCannotKeepARestartedReplicaFromBeingReady() {
-        monitor.heard(2, new ReplicaMonitor.ChainHead(0, Digest.hasher().add(2).digest()));
+        monitor.tellSplits(detector -> detector.onHead(
+                2, new SplitDetector.ChainHead(0, Digest.hasher().add(2).digest())));
         assertFalse(monitor.mayBeSplit(VOTERS));
     }
 
@@ -312,11 +314,12 @@ class ReplicaMonitorTest {
     void aDifferingVoterMayMeanASplitUntilAQuorumAgrees() {
         Digest own = Digest.hasher().add(1).digest();
         monitor.executed(5, own);
-        monitor.heard(1, new ReplicaMonitor.ChainHead(5, own));
+        monitor.tellSplits(detector -> detector.onHead(1, new SplitDetector.ChainHead(5, own)));
         assertFalse(monitor.mayBeSplit(VOTERS));
-        monitor.heard(2, new ReplicaMonitor.ChainHead(5, Digest.hasher().add(2).digest()));
+        monitor.tellSplits(detector -> detector.onHead(
+                2, new SplitDetector.ChainHead(5, Digest.hasher().add(2).digest())));
         assertTrue(monitor.mayBeSplit(VOTERS));
-        monitor.heard(7, new ReplicaMonitor.ChainHead(5, own));
+        monitor.tellSplits(detector -> detector.onHead(7, new SplitDetector.ChainHead(5, own)));
         assertFalse(monitor.mayBeSplit(VOTERS));
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
@@ -149,7 +149,7 @@ final class CallFilter {
         }
 
         /** Whether a wanted client has sent the call, or has got a new key by it. */
-        boolean isOwn(AuditedCall call, BatchExecutor state) {
+        boolean isOwn(AuditedCall call, GroupState state) {
             if (keys.isEmpty()) {
                 return true;
             }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.untyped.DueWork;
 import org.kingcobra.cli.JsonOutput;
@@ -31,7 +31,7 @@ final class Listing {
     private final Set<String> idleRuns = new HashSet<>();
 
     private final Map<String, Long> omittedRuns = new TreeMap<>();
-    private Optional<BatchExecutor> state = Optional.empty();
+    private Optional<GroupState> state = Optional.empty();
     private boolean hasMatch;
 
     Listing(CallDecoder decoder, CallFilter.Selection wanted, Consumer<ListedLine> printer) {
@@ -41,13 +41,13 @@ final class Listing {
     }
 
     /** Notes the party of each run's client now, because a later command of the batch may change it. */
-    void operationExecuted(BatchExecutor executor, List<ServiceEffect> effects) {
-        state = Optional.of(executor);
+    void operationExecuted(GroupState groupState, List<ServiceEffect> effects) {
+        state = Optional.of(groupState);
         Operation operation = new Operation(new ArrayList<>(), new ArrayList<>());
         for (ServiceEffect effect : effects) {
             if (effect instanceof ServiceEffect.Run run) {
                 Requester owner = Requester.of(
-                        run.client(), executor.requester(run.client()).party());
+                        run.client(), groupState.requester(run.client()).party());
                 operation.runs.add(new OwnedRun(run, owner));
             } else {
                 operation.effects.add(effect);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -34,7 +34,7 @@ record StoredMap(String service, Declaration declaration) {
     }
 
     /** Prints one entry at a time, in the order of the keys, and returns a sentence about the result. */
-    String print(BatchExecutor state, PrintWriter out) {
+    String print(GroupState state, PrintWriter out) {
         Service active = state.activeServices().get(service);
         if (active == null) {
             return "The service " + service + " is not active after batch " + state.sequence()

@@ -26,6 +26,7 @@ import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.model.ClientId;
@@ -156,13 +157,13 @@ class ListingTest {
                 ServiceHarness.genesis(), new EnvelopeCheck(ServiceHarness.groupId(), Ed25519.fastest()), MOUNTS);
         HistoryReplay.Listener listener = new HistoryReplay.Listener() {
             @Override
-            public void operationExecuted(BatchExecutor state, List<ServiceEffect> effects) {
+            public void operationExecuted(GroupState state, List<ServiceEffect> effects) {
                 listing.operationExecuted(state, effects);
             }
         };
         for (List<ByteString> envelopes : batches) {
-            HistoryReplay.CallCollector collector = new HistoryReplay.CallCollector(executor, listener);
-            long batch = executor.sequence() + 1;
+            HistoryReplay.CallCollector collector = new HistoryReplay.CallCollector(executor.state(), listener);
+            long batch = executor.state().sequence() + 1;
             var _ = executor.apply(
                     DecidedBatch.wrapping(
                             batch,
@@ -306,7 +307,7 @@ class ListingTest {
         alice.call(new Credit(BOB, 4));
         StringWriter text = new StringWriter();
         String note = StoredMap.named("bank.totals", MOUNTS)
-                .print(harness.unwrap(BatchExecutor.class), new PrintWriter(text));
+                .print(harness.unwrap(BatchExecutor.class).state(), new PrintWriter(text));
 
         assertEquals(List.of("{\"batch\":1,\"key\":\"bob\",\"value\":4}"), named(text.toString()));
         assertEquals("Entries in bank.totals after batch 1: 1.", note);

@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.archive.history.HistoryException;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.runtime.LimitedReplay;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -89,7 +90,7 @@ final class StoredLedger {
             (namesHistory() ? warnings : notes)
                     .accept("the history was not read: give " + (all.isEmpty() ? "--service" : "--config"));
         }
-        hops.readNew(state.executor(), consumer);
+        hops.readNew(state.executor().state(), consumer);
         if (namesHistory() && all.isPresent()) {
             replayAfter(Optional.of(state.executor()), config.orElseThrow(), all.get(), hops)
                     .ifPresent(warnings);
@@ -135,8 +136,8 @@ final class StoredLedger {
                 .orElseThrow(() -> new IOException("the group has no ledger"));
         StoredGroup.Restored state =
                 all.isPresent() ? LimitedReplay.restore(stored, all.get()) : stored.restoreCheckpoint(List.of(ledger));
-        if (state.executor().sequence() < stored.sequence()) {
-            warnings.accept("read up to batch " + state.executor().sequence() + " of " + stored.sequence()
+        if (state.executor().state().sequence() < stored.sequence()) {
+            warnings.accept("read up to batch " + state.executor().state().sequence() + " of " + stored.sequence()
                     + (all.isPresent()
                             ? ": no quorum has signed the rest"
                             : ": the rest needs the code of the group's other services; give --service"));
@@ -155,7 +156,8 @@ final class StoredLedger {
                 .withHistory(state.historyId());
         try {
             hops.replay(
-                    CertifiedHistory.prove(folders, group, 1, state.executor().sequence(), hops),
+                    CertifiedHistory.prove(
+                            folders, group, 1, state.executor().state().sequence(), hops),
                     Optional.empty(),
                     mounts);
             return Optional.empty();
@@ -168,7 +170,7 @@ final class StoredLedger {
     private Optional<String> replayAfter(
             Optional<BatchExecutor> start, GroupConfig config, List<Mount> mounts, HopCollector hops)
             throws IOException {
-        long first = start.map(BatchExecutor::sequence).orElse(0L) + 1;
+        long first = start.map(executor -> executor.state().sequence()).orElse(0L) + 1;
         CertifiedHistory history = CertifiedHistory.prove(histories, config, first, HistoryReplay.TO_THE_END, hops);
         hops.replay(history, start, mounts);
         return history.shortfall();
@@ -186,7 +188,11 @@ final class StoredLedger {
 
         void replay(CertifiedHistory history, Optional<BatchExecutor> start, List<Mount> mounts) throws IOException {
             try {
-                readNew(HistoryReplay.run(history, start, mounts, this).executor(), consumer);
+                readNew(
+                        HistoryReplay.run(history, start, mounts, this)
+                                .executor()
+                                .state(),
+                        consumer);
             } finally {
                 // The services have not reproduced the batch of these hops, so a state must supply them.
                 last = unverified.isEmpty() ? last : unverified.get(0).payment().number() - 1;
@@ -194,7 +200,7 @@ final class StoredLedger {
             }
         }
 
-        void readNew(BatchExecutor state, Consumer<Hop> target) {
+        void readNew(GroupState state, Consumer<Hop> target) {
             boolean hasMore = state.hasServices() && state.activeServices().containsKey(Ledger.NAME);
             while (hasMore) {
                 List<Hop> page = state.service(LedgerService.class).hopsAfter(last, Asset.ANY);
@@ -207,7 +213,7 @@ final class StoredLedger {
         }
 
         @Override
-        public void operationExecuted(BatchExecutor state, List<ServiceEffect> effects) {
+        public void operationExecuted(GroupState state, List<ServiceEffect> effects) {
             readNew(state, unverified::add);
         }
 

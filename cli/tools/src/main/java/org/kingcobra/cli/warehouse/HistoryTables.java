@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.request.CoreRequests;
@@ -203,7 +203,7 @@ final class HistoryTables implements HistoryCommand.Tables {
 
     /** Adds the maps and cells of the last state, and gives the folder its name. Returns a sentence about it. */
     @Override
-    public String finish(BatchExecutor state) throws IOException {
+    public String finish(GroupState state) throws IOException {
         for (Mount mount : mounts) {
             Service service = state.activeServices().get(mount.name());
             if (service != null) {

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
@@ -34,7 +34,7 @@ record AuthorityCommandGenerator(RandomStream random, ReplayMaterial material, S
         return random.below(times) == 0;
     }
 
-    AuthorityCommandProto draw(AuthorityCommandProto.CommandCase verb, BatchExecutor group) {
+    AuthorityCommandProto draw(AuthorityCommandProto.CommandCase verb, GroupState group) {
         ConfigurationChain chain = group.configurations();
         AuthorityCommandProto.Builder command = AuthorityCommandProto.newBuilder()
                 .setConfiguration(chain.newest().number() + (onceIn(12) ? random.below(3) - 1 : 0));
@@ -77,7 +77,7 @@ record AuthorityCommandGenerator(RandomStream random, ReplayMaterial material, S
         return key.key().substring(onceIn(25) ? 1 : 0);
     }
 
-    private ReconfigureProto change(BatchExecutor group) {
+    private ReconfigureProto change(GroupState group) {
         ConfigurationChain chain = group.configurations();
         Configuration now = chain.newest();
         ReconfigureProto.Kind kind = kindOfChange(group);
@@ -113,7 +113,7 @@ record AuthorityCommandGenerator(RandomStream random, ReplayMaterial material, S
     }
 
     /** The generator keeps the group at a size at which its f often changes. */
-    private ReconfigureProto.Kind kindOfChange(BatchExecutor group) {
+    private ReconfigureProto.Kind kindOfChange(GroupState group) {
         int members = group.configurations().newest().members().size();
         if (onceIn(60)) {
             return ReconfigureProto.Kind.KIND_UNSPECIFIED;
@@ -145,7 +145,7 @@ record AuthorityCommandGenerator(RandomStream random, ReplayMaterial material, S
                 .build();
     }
 
-    private UpgradeProto upgrade(BatchExecutor group) {
+    private UpgradeProto upgrade(GroupState group) {
         if (group.services().isEmpty()) {
             return UpgradeProto.newBuilder()
                     .setTag(Mount.FIRST_TAG)
@@ -159,7 +159,7 @@ record AuthorityCommandGenerator(RandomStream random, ReplayMaterial material, S
                 .build();
     }
 
-    private LiftProto lift(BatchExecutor group) {
+    private LiftProto lift(GroupState group) {
         List<Conviction> convictions = group.faultRecord().convictions();
         List<Conviction> standing =
                 convictions.stream().filter(each -> each.lift().isEmpty()).toList();

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.util.wire.AccusationProto;
@@ -68,25 +69,26 @@ public final class CoreCommandGenerator {
         CoreCommandProto.Builder command = CoreCommandProto.newBuilder();
         switch (kind) {
             case CLOCK_READING ->
-                command.getClockReadingBuilder().setEpochMicros(group.agreedTimeMicros() + random.below(3) - 1);
-            case REJOIN -> command.getRejoinBuilder().setNonce(nonce(group));
-            case ENDORSE -> command.setEndorse(endorsement(sender, group));
+                command.getClockReadingBuilder().setEpochMicros(group.state().agreedTimeMicros() + random.below(3) - 1);
+            case REJOIN -> command.getRejoinBuilder().setNonce(nonce(group.state()));
+            case ENDORSE -> command.setEndorse(endorsement(sender, group.state()));
             case RECALL ->
                 command.getRecallBuilder()
-                        .setFirstOperation(Math.max(0, group.firstFreeOperation(sender.id()) - random.below(6)))
+                        .setFirstOperation(Math.max(0, group.state().firstFreeOperation(sender.id()) - random.below(6)))
                         .setOperations(random.below(4));
             case MEMBERSHIP_STATUS -> command.setMembershipStatus(true);
             case LINKS_AFTER -> command.setLinksAfter(random.below(4) - 1L);
             case CHECKPOINT -> command.setCheckpoint(true);
             case STARTED -> command.setStarted(random.nextLong());
             case ANNOUNCE -> command.setAnnounce(malformedAtTimes(announcement(group, 1)));
-            case AUTHORITY -> command.setAuthority(verb(random.pick(AuthorityCommandProto.CommandCase.class), group));
-            case ACCUSE -> command.setAccuse(accusation(sender, group));
-            case CONFIRM_CONVICTED -> command.setConfirmConvicted(convicted(group));
+            case AUTHORITY ->
+                command.setAuthority(verb(random.pick(AuthorityCommandProto.CommandCase.class), group.state()));
+            case ACCUSE -> command.setAccuse(accusation(sender, group.state()));
+            case CONFIRM_CONVICTED -> command.setConfirmConvicted(convicted(group.state()));
             case TAKE_OVER ->
-                command.setTakeOver(group.sequence() - (onceIn(2) ? 0 : STANDBY_LAG_BATCHES - random.below(3)));
+                command.setTakeOver(group.state().sequence() - (onceIn(2) ? 0 : STANDBY_LAG_BATCHES - random.below(3)));
             case CHANGE_SETTING -> command.setChangeSetting(settingChange(group));
-            case REPORT_FALSE_READ -> command.setReportFalseRead(reportedKey(sender, group));
+            case REPORT_FALSE_READ -> command.setReportFalseRead(reportedKey(sender, group.state()));
             case REPORTED_REPLICAS -> command.setReportedReplicas(true);
             case FAULT_RECORD -> command.setFaultRecord(true);
             case EVIDENCE_OF -> command.setEvidenceOf(random.below(4));
@@ -95,23 +97,23 @@ public final class CoreCommandGenerator {
         return command.build();
     }
 
-    private ByteString reportedKey(Identity sender, BatchExecutor group) {
+    private ByteString reportedKey(Identity sender, GroupState group) {
         return (onceIn(4)
                         ? sender.id()
                         : random.pick(group.faultRecord().replicas()).key())
                 .key();
     }
 
-    public AuthorityCommandProto verb(AuthorityCommandProto.CommandCase verb, BatchExecutor group) {
+    public AuthorityCommandProto verb(AuthorityCommandProto.CommandCase verb, GroupState group) {
         return authority.draw(verb, group);
     }
 
     /** An accusation with statements that this key signs, or with statements from elsewhere in the run. */
-    public AccusationProto accusation(Identity signer, BatchExecutor group) {
+    public AccusationProto accusation(Identity signer, GroupState group) {
         return evidence.draw(signer, keys.get(), group);
     }
 
-    private ByteString nonce(BatchExecutor group) {
+    private ByteString nonce(GroupState group) {
         ByteString fresh = Digest.hasher().add(random.nextLong()).digest().bytes();
         return onceIn(3)
                 ? random.pick(List.of(
@@ -122,7 +124,7 @@ public final class CoreCommandGenerator {
     }
 
     /** A signature or the bare statement, for the proposal or for a configuration that was or might have been proposed. */
-    private ByteString endorsement(Identity sender, BatchExecutor group) {
+    private ByteString endorsement(Identity sender, GroupState group) {
         ConfigurationChain chain = group.configurations();
         Configuration proposal = chain.newest().members().values().stream()
                 .flatMap(member -> group.toEndorse(member.key()).stream())
@@ -138,7 +140,7 @@ public final class CoreCommandGenerator {
         }
         return change(
                 onceIn(8) ? "nonsense" : ChangeSetting.STORED_MEBIBYTES_MAX,
-                onceIn(8) ? "much" : String.valueOf(nearStorageLimit(group)));
+                onceIn(8) ? "much" : String.valueOf(nearStorageLimit(group.state())));
     }
 
     /** The releases of Java and of KingCobra at and beyond their limits. */
@@ -158,12 +160,12 @@ public final class CoreCommandGenerator {
     }
 
     /** A number of MiB just below, at or above the group's storage limit. */
-    private int nearStorageLimit(BatchExecutor group) {
+    private int nearStorageLimit(GroupState group) {
         return (int) Math.min(1 << 20, group.storage().bytesMax() >> 20) + random.below(4) - 1;
     }
 
     /** Adds a replica's Java release, and what its heap can hold. That is mostly ample, and sometimes unknown or close to the storage limit. */
-    public AnnouncementProto withHost(AnnouncementProto announcement, BatchExecutor group) {
+    public AnnouncementProto withHost(AnnouncementProto announcement, GroupState group) {
         int mebibytes = onceIn(4) ? nearStorageLimit(group) : -1 - random.below(2);
         return announcement.toBuilder()
                 .setStorableMebibytes(onceIn(8) ? 0 : mebibytes)
@@ -171,7 +173,7 @@ public final class CoreCommandGenerator {
                 .build();
     }
 
-    private ByteString convicted(BatchExecutor group) {
+    private ByteString convicted(GroupState group) {
         List<ByteString> list = new ArrayList<>();
         for (FaultRecord.Entry member : group.faultRecord().replicas()) {
             if (member.isConvicted() != onceIn(6)) {
@@ -194,7 +196,7 @@ public final class CoreCommandGenerator {
      */
     public AnnouncementProto announcement(BatchExecutor group, int ahead) {
         AnnouncementProto.Builder release = AnnouncementProto.newBuilder();
-        List<ServiceStatus> active = group.services();
+        List<ServiceStatus> active = group.state().services();
         List<ServiceProto> own =
                 CoreModel.parse(group.announcement()).getAnnounce().getServicesList();
         for (int i = 0; i < own.size(); i++) {

@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -45,7 +45,7 @@ record EvidenceGenerator(RandomStream random, ReplayMaterial material) {
     }
 
     /** @param keys names the group and its history */
-    AccusationProto draw(Identity signer, Membership keys, BatchExecutor group) {
+    AccusationProto draw(Identity signer, Membership keys, GroupState group) {
         AccusationProto.Builder accusation = AccusationProto.newBuilder();
         if (onceIn(40)) {
             return (onceIn(2) ? accusation.setVotes(digest().bytes()) : accusation.setReply(digest().bytes())).build();
@@ -56,7 +56,7 @@ record EvidenceGenerator(RandomStream random, ReplayMaterial material) {
     }
 
     /** A batch near the last executed one, the lift of a conviction, or the oldest batch that can be judged. */
-    private long sequence(BatchExecutor group) {
+    private long sequence(GroupState group) {
         long executed = group.sequence();
         return Math.max(
                 0,
@@ -77,7 +77,7 @@ record EvidenceGenerator(RandomStream random, ReplayMaterial material) {
                 : own;
     }
 
-    private ByteString votes(Identity signer, Membership keys, BatchExecutor group) {
+    private ByteString votes(Identity signer, Membership keys, GroupState group) {
         ConfigurationChain chain = group.configurations();
         Configuration then =
                 onceIn(2) ? chain.lastWith(signer.id()).orElse(chain.newest()) : material.configuration(chain);
@@ -218,7 +218,7 @@ record EvidenceGenerator(RandomStream random, ReplayMaterial material) {
                 proposal, batch, flaw == ForgeryFlaw.OTHER_ENVELOPE ? 1 + random.below(2) : 0);
     }
 
-    private SignedReply reply(Identity signer, Membership keys, BatchExecutor group) {
+    private SignedReply reply(Identity signer, Membership keys, GroupState group) {
         Optional<SignedReply> seen = material.reply();
         if (seen.isPresent() && onceIn(2)) {
             return altered(seen.get(), signer, keys, group);
@@ -243,7 +243,7 @@ record EvidenceGenerator(RandomStream random, ReplayMaterial material) {
     }
 
     /** A true reply as it is, with another leaf, or with one other field under the old or the signer's signature. */
-    private SignedReply altered(SignedReply truth, Identity signer, Membership keys, BatchExecutor group) {
+    private SignedReply altered(SignedReply truth, Identity signer, Membership keys, GroupState group) {
         try {
             Attestation.Builder batch = SignedReplies.attestationOf(truth).toBuilder();
             int how = random.below(5);
@@ -263,7 +263,7 @@ record EvidenceGenerator(RandomStream random, ReplayMaterial material) {
         }
     }
 
-    private void alter(Attestation.Builder batch, Membership keys, BatchExecutor group) {
+    private void alter(Attestation.Builder batch, Membership keys, GroupState group) {
         switch (random.below(FLAWS)) {
             case 0 -> batch.setGroup(digest().bytes());
             case 1 ->

@@ -54,8 +54,9 @@ final class AgreedTimeCheck implements Check {
 
     private void onExecuted(Executed event) {
         configurations.putIfAbsent(
-                event.executor().membership().configuredAt(), event.executor().configuration());
-        long agreed = event.executor().agreedTimeMicros();
+                event.executor().state().membership().configuredAt(),
+                event.executor().state().configuration());
+        long agreed = event.executor().state().agreedTimeMicros();
         Shown first = shown.computeIfAbsent(event.sequence(), _ -> new Shown(event.replicaId(), agreed));
         if (first.agreedMicros() != agreed) {
             findings.add(

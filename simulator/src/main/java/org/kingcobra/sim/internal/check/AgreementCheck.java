@@ -2,16 +2,19 @@ package org.kingcobra.sim.internal.check;
 
 import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 import static org.kingcobra.sim.check.InvariantId.LIVENESS;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 
 import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
@@ -29,6 +32,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.SimEvent.ReplicaState;
 import org.kingcobra.sim.internal.event.SimEvent.Restored;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
+import org.kingcobra.sim.internal.event.SimEvent.SplitReported;
 import org.kingcobra.sim.internal.event.SimEvent.StateHashed;
 import org.kingcobra.sim.internal.event.Violations;
 
@@ -79,8 +83,8 @@ final class AgreementCheck implements Check {
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
             if (standing.executor().isPresent()) {
-                BatchExecutor executor = standing.executor().get();
-                compare(event.atMicros(), standing.replicaId(), executor.sequence(), executor.chainHead());
+                GroupState state = standing.executor().get().state();
+                compare(event.atMicros(), standing.replicaId(), state.sequence(), state.chainHead());
             }
         }
         compareStates(event);
@@ -91,7 +95,7 @@ final class AgreementCheck implements Check {
         TreeMap<Long, ReplicaState> first = new TreeMap<>();
         for (ReplicaState standing : event.replicas()) {
             standing.executor().ifPresent(executor -> {
-                ReplicaState other = first.putIfAbsent(executor.sequence(), standing);
+                ReplicaState other = first.putIfAbsent(executor.state().sequence(), standing);
                 if (other != null) {
                     compare(event.atMicros(), standing, executor, other);
                 }
@@ -101,14 +105,15 @@ final class AgreementCheck implements Check {
 
     private void compare(long atMicros, ReplicaState standing, BatchExecutor executor, ReplicaState first) {
         BatchExecutor other = first.executor().orElseThrow();
-        MapDifference<String, Digest> roots = Maps.difference(other.stateRoots(), executor.stateRoots());
+        MapDifference<String, Digest> roots =
+                Maps.difference(other.state().stateRoots(), executor.state().stateRoots());
         StateImage state = executor.snapshot();
         StateImage others = other.snapshot();
         if (!roots.areEqual() || !state.equals(others)) {
             add(
                     atMicros,
                     standing.replicaId(),
-                    executor.sequence(),
+                    executor.state().sequence(),
                     "replica " + standing.replicaId() + " and replica " + first.replicaId()
                             + " end with different states"
                             + (roots.areEqual()
@@ -210,12 +215,14 @@ final class AgreementCheck implements Check {
 
     /**
      * The other half of {@code agreement}: no correct replica diverges from a quorum. If a nondeterministic service
-     * makes one diverge, it must get the quorum's state before the run ends ({@code liveness}).
+     * makes one diverge, it must get the quorum's state before the run ends ({@code liveness}). No replica
+     * reports a split in a run without divergence ({@code no-false-accusation}).
      */
     static final class Repair implements Check {
         private final RunContext context;
         private final Violations findings;
         private final TreeMap<Integer, Long> divergedAt = new TreeMap<>();
+        private final List<SplitReported> splits = new ArrayList<>();
 
         Repair(RunContext context, Violations findings) {
             this.context = context;
@@ -226,6 +233,8 @@ final class AgreementCheck implements Check {
         public void on(SimEvent event) {
             if (event instanceof Diverged diverged) {
                 onDiverged(diverged);
+            } else if (event instanceof SplitReported split) {
+                splits.add(split);
             } else if (event instanceof Restored restored) {
                 onRestored(restored);
             } else if (event instanceof CheckpointStable stable) {
@@ -256,6 +265,12 @@ final class AgreementCheck implements Check {
         }
 
         private void onRunEnded(RunEnded event) {
+            if (!findings.has(AGREEMENT)) {
+                splits.forEach(split -> findings.add(
+                        NO_FALSE_ACCUSATION,
+                        split,
+                        "replica " + split.replicaId() + " reports a split, but no replica has diverged"));
+            }
             divergedAt.forEach((replicaId, sequence) -> {
                 if (context.isCorrect(replicaId)) {
                     findings.add(new Violation(

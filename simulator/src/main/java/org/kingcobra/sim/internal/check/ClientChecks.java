@@ -82,8 +82,9 @@ final class ClientChecks {
                         last, taken.map(ModelClientTable.Taken::sequence).orElse(0L));
             }
             for (ReplicaState standing : event.replicas()) {
-                long executed =
-                        standing.executor().map(executor -> executor.sequence()).orElse(Long.MAX_VALUE);
+                long executed = standing.executor()
+                        .map(executor -> executor.state().sequence())
+                        .orElse(Long.MAX_VALUE);
                 if (context.isCorrect(standing.replicaId()) && executed < last) {
                     findings.add(new Violation(
                             DURABILITY,

@@ -102,11 +102,12 @@ final class ConvictionCheck implements Check {
         }
         checked = event.sequence();
         // Any client could submit an honest reply as evidence, so the executor is asked about one for each batch.
-        unjudged.filter(received -> event.executor().wouldConvict(CoreRequests.accuseOfReply(received.reply(), 0)))
+        unjudged.filter(received ->
+                        event.executor().state().wouldConvict(CoreRequests.accuseOfReply(received.reply(), 0)))
                 .ifPresent(received ->
                         add(event, "a true reply would convict its signer", "replica " + received.replica()));
         unjudged = Optional.empty();
-        FaultRecord record = event.executor().faultRecord();
+        FaultRecord record = event.executor().state().faultRecord();
         for (Conviction conviction : record.convictions()) {
             if (isBlameless(conviction.replica())) {
                 add(event, "an honest replica is convicted", conviction);
@@ -114,8 +115,8 @@ final class ConvictionCheck implements Check {
         }
         List<ClientId> convicted =
                 record.convictions().stream().map(Conviction::key).toList();
-        Configuration newest = event.executor().configurations().newest();
-        List<Integer> skipped = event.executor().newestMembership().skipped();
+        Configuration newest = event.executor().state().configurations().newest();
+        List<Integer> skipped = event.executor().state().newestMembership().skipped();
         if (skipped.size() > RunContext.faultyMax(newest.voters())) {
             add(event, "more than f voters are skipped", skipped);
         } else if (!skipped.stream()
@@ -128,8 +129,9 @@ final class ConvictionCheck implements Check {
 
     /** No simulated authority removes a replica of a group with standbys, or resumes replacements. */
     private void checkTakeOvers(Executed event, List<ClientId> convicted) {
-        Configuration first = event.executor().configurations().numbered(0).orElseThrow();
-        Configuration newest = event.executor().configurations().newest();
+        Configuration first =
+                event.executor().state().configurations().numbered(0).orElseThrow();
+        Configuration newest = event.executor().state().configurations().newest();
         if (first.members().size() == first.voters().size()) {
             return;
         }

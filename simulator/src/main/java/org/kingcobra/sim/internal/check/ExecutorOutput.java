@@ -4,8 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -27,7 +27,7 @@ public final class ExecutorOutput {
         return RecordCodec.of(type).tryDecode(leaf(answer).getEvent().getPayload());
     }
 
-    public static <R> Answer<R> read(BatchExecutor executor, Query<R> query) {
-        return NamedRequest.answer(query, executor.read(NamedRequest.TAG, NamedRequest.payloadOf(query)));
+    public static <R> Answer<R> read(GroupState state, Query<R> query) {
+        return NamedRequest.answer(query, state.read(NamedRequest.TAG, NamedRequest.payloadOf(query)));
     }
 }

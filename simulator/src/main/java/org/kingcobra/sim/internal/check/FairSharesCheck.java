@@ -98,7 +98,8 @@ public final class FairSharesCheck implements Check {
                     .filter(client -> hasProgressed(client, leaf))
                     .ifPresent(client -> client.sinceMicros = event.atMicros());
         }
-        clients.values().forEach(client -> client.pending.removeIf(event.executor()::isSpent));
+        clients.values()
+                .forEach(client -> client.pending.removeIf(event.executor().state()::isSpent));
     }
 
     private static boolean hasProgressed(Waiting client, BatchOutcome.Answer leaf) {

@@ -145,12 +145,12 @@ final class LeaderTimeoutCheck implements Check {
     private void onExecuted(Executed event) {
         settle(event.replicaId(), event.sequence());
         long now = now(event.replicaId());
-        boolean isToChange = event.executor().newestMembership().firstSequence() > event.sequence() + 1;
+        boolean isToChange = event.executor().state().newestMembership().firstSequence() > event.sequence() + 1;
         Waiting waiting = replicas.get(event.replicaId());
         waiting.changeSince = isToChange ? Math.min(waiting.changeSince, now) : Long.MAX_VALUE;
         long interval = context.settings().checkpointInterval();
         if (event.sequence() / interval * interval
-                < event.executor().membership().configuredAt()) {
+                < event.executor().state().membership().configuredAt()) {
             waiting.changeSince = Math.min(waiting.changeSince, now);
         }
         if (waiting.changeSince != Long.MAX_VALUE) {

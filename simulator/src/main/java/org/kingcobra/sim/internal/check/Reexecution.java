@@ -193,7 +193,7 @@ final class Reexecution implements Check, Order {
                 windows.endBatch(services.clock().nowMicros());
                 services.core().endBatch(event.execution());
             }
-            if (!stopped && event.executor().sequence() == event.sequence()) {
+            if (!stopped && event.executor().state().sequence() == event.sequence()) {
                 services.core()
                         .differenceFrom(event.executor())
                         .ifPresent(difference -> violation(CoreModel.INVARIANT, event, difference));

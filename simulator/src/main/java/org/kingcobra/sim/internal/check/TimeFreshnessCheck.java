@@ -69,12 +69,12 @@ public final class TimeFreshnessCheck implements Check {
                 executed.envelopes().forEach(envelope -> check(executed, envelope));
             }
             sequence = executed.sequence();
-            agreedMicros = executed.executor().agreedTimeMicros();
+            agreedMicros = executed.executor().state().agreedTimeMicros();
         }
     }
 
     private boolean isWithinF(Executed event) {
-        List<Integer> voters = event.executor().configuration().voters();
+        List<Integer> voters = event.executor().state().configuration().voters();
         return voters.stream().filter(voter -> !context.isHonest(voter)).count() <= RunContext.faultyMax(voters);
     }
 

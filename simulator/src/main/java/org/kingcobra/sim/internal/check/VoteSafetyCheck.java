@@ -251,7 +251,7 @@ final class VoteSafetyCheck implements Check {
                                 expectLogged(
                                         event.atMicros(),
                                         contents,
-                                        executor.membership().id(),
+                                        executor.state().membership().id(),
                                         log.cut().sequence());
                             }));
         }

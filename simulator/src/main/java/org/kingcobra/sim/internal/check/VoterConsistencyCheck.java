@@ -69,7 +69,8 @@ final class VoterConsistencyCheck implements Check {
 
     /** The first replica that executes the change is the first that can know of it. */
     private void onExecuted(Executed event) {
-        long newest = Membership.countOf(event.executor().newestMembership().id());
+        long newest =
+                Membership.countOf(event.executor().state().newestMembership().id());
         if (newest == begins.lastKey() + 1) {
             begins.put(newest, event.sequence() + context.settings().window());
         }

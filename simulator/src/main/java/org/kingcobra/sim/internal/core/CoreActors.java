@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Mount;
@@ -67,7 +68,7 @@ final class CoreActors {
     private final ReplayMaterial material;
     private final CoreCommandGenerator generator;
     private final ClientRequestGenerator requests;
-    private final BatchExecutor executor;
+    private final Supplier<BatchExecutor> executor;
     private final Consumer<Envelope> network;
     /** Each run has much of a few moves and verbs (Groce et al., "Swarm testing", ISSTA 2012). */
     private final List<Runnable> moves = new ArrayList<>();
@@ -79,11 +80,14 @@ final class CoreActors {
     private long clockMicros = LONG_STEP_MICROS;
     private long lastApproved;
 
-    /** @param network takes each signed envelope */
+    /**
+     * @param executor supplies the group's executor, which a switch of the release replaces
+     * @param network takes each signed envelope
+     */
     CoreActors(
             CoreGroup group,
             RandomStream random,
-            BatchExecutor executor,
+            Supplier<BatchExecutor> executor,
             ModelPermits permits,
             Consumer<Envelope> network) {
         this.group = group;
@@ -126,7 +130,7 @@ final class CoreActors {
 
     /** Signs the envelopes that may enter the next batch. */
     void act() {
-        if (!executor.hasServices() && onceIn(4)) {
+        if (!executor.get().state().hasServices() && onceIn(4)) {
             announce();
         }
         for (int i = random.below(3); i > 0; i--) {
@@ -145,12 +149,16 @@ final class CoreActors {
     }
 
     private Configuration newest() {
-        return executor.configurations().newest();
+        return executor.get().state().configurations().newest();
     }
 
     private Configuration recentConfiguration() {
         long number = newest().number() - (onceIn(4) ? random.below(4) : 0);
-        return executor.configurations().numbered(Math.max(0, number)).orElseThrow();
+        return executor.get()
+                .state()
+                .configurations()
+                .numbered(Math.max(0, number))
+                .orElseThrow();
     }
 
     private Identity member(Configuration configuration) {
@@ -182,19 +190,26 @@ final class CoreActors {
     /** Some members do what the state asks of a correct replica. */
     private void doDuties() {
         for (Identity member : someMembers(1 + random.below(4))) {
-            executor.toEndorse(member.id())
-                    .map(executor.configurations()::statement)
+            executor.get()
+                    .state()
+                    .toEndorse(member.id())
+                    .map(executor.get().state().configurations()::statement)
                     .map(member::sign)
                     .ifPresent(given -> send(member, CoreModel.parse(CoreCommands.endorse(given))));
-            executor.toConfirm(member.id()).ifPresent(command -> send(member, CoreModel.parse(command)));
+            executor.get().state().toConfirm(member.id()).ifPresent(command -> send(member, CoreModel.parse(command)));
             int replicaId = newest().replicaIdOf(member.id());
             if (newest().isStandby(replicaId)
-                    && (executor.rankToTakeOver(member.id()).isPresent() || onceIn(8))) {
-                send(member, generator.of(CoreCommandProto.CommandCase.TAKE_OVER, member, executor));
+                    && (executor.get().state().rankToTakeOver(member.id()).isPresent() || onceIn(8))) {
+                send(member, generator.of(CoreCommandProto.CommandCase.TAKE_OVER, member, executor.get()));
             }
-            boolean isNew = executor.newestMembership().nonces().get(replicaId).equals(Roster.NOT_JOINED.bytes());
+            boolean isNew = executor.get()
+                    .state()
+                    .newestMembership()
+                    .nonces()
+                    .get(replicaId)
+                    .equals(Roster.NOT_JOINED.bytes());
             if (onceIn(isNew ? 3 : 30)) {
-                send(member, generator.of(CoreCommandProto.CommandCase.REJOIN, member, executor));
+                send(member, generator.of(CoreCommandProto.CommandCase.REJOIN, member, executor.get()));
             }
         }
     }
@@ -202,11 +217,14 @@ final class CoreActors {
     /** One key sends up to three commands, often of one kind. */
     private void misbehave() {
         Identity sender = anybody();
-        List<CoreCommandProto> commands = new ArrayList<>(List.of(generator.any(sender, executor)));
+        List<CoreCommandProto> commands = new ArrayList<>(List.of(generator.any(sender, executor.get())));
         CoreCommandProto.CommandCase kind = commands.get(0).getCommandCase();
         boolean isBurst = kind == CoreCommandProto.CommandCase.STARTED && onceIn(2);
         for (int i = isBurst ? STARTS_IN_A_BURST - 1 : random.below(3); i > 0; i--) {
-            commands.add(isBurst || onceIn(2) ? generator.of(kind, sender, executor) : generator.any(sender, executor));
+            commands.add(
+                    isBurst || onceIn(2)
+                            ? generator.of(kind, sender, executor.get())
+                            : generator.any(sender, executor.get()));
         }
         send(sender, commands);
     }
@@ -218,10 +236,10 @@ final class CoreActors {
                 CoreCommandProto.CommandCase.CHANGE_SETTING,
                 CoreCommandProto.CommandCase.ENDORSE,
                 CoreCommandProto.CommandCase.REJOIN));
-        CoreCommandProto same = generator.of(kind, member(newest()), executor);
+        CoreCommandProto same = generator.of(kind, member(newest()), executor.get());
         boolean signsAnew = kind == CoreCommandProto.CommandCase.ENDORSE && onceIn(2);
         someMembers(1 + random.below(4))
-                .forEach(member -> send(member, signsAnew ? generator.of(kind, member, executor) : same));
+                .forEach(member -> send(member, signsAnew ? generator.of(kind, member, executor.get()) : same));
     }
 
     private void readClocks() {
@@ -235,11 +253,12 @@ final class CoreActors {
 
     /** Only the first replica announces code that the executor lacks, so no quorum activates it. */
     private void announce() {
-        int ahead = executor.hasServices() ? random.below(3) : 1 + random.below(2);
-        AnnouncementProto release = generator.announcement(executor, ahead);
+        int ahead = executor.get().state().hasServices() ? random.below(3) : 1 + random.below(2);
+        AnnouncementProto release = generator.announcement(executor.get(), ahead);
         for (Identity member : someMembers(1 + random.below(5))) {
-            AnnouncementProto own =
-                    generator.withHost(onceIn(5) ? generator.announcement(executor, ahead) : release, executor);
+            AnnouncementProto own = generator.withHost(
+                    onceIn(5) ? generator.announcement(executor.get(), ahead) : release,
+                    executor.get().state());
             if (member.id().equals(group.genesis.replicas().get(0)) && onceIn(3)) {
                 sign(
                         member,
@@ -257,7 +276,8 @@ final class CoreActors {
         send(
                 anybody(),
                 CoreCommandProto.newBuilder()
-                        .setAccuse(generator.accusation(member(recentConfiguration()), executor))
+                        .setAccuse(generator.accusation(
+                                member(recentConfiguration()), executor.get().state()))
                         .build());
     }
 
@@ -275,7 +295,7 @@ final class CoreActors {
             Attestation.Builder nonsense = Attestation.newBuilder()
                     .setGroup(group.genesis.groupId().bytes())
                     .setReplica(newest().replicaIdOf(member.id()))
-                    .setSequence(executor.sequence() + 2);
+                    .setSequence(executor.get().state().sequence() + 2);
             send(
                     member,
                     CoreModel.parse(
@@ -313,7 +333,8 @@ final class CoreActors {
                             .setConfiguration(newest().number())
                             .build();
         }
-        AuthorityCommandProto order = generator.verb(random.pick(verbs), executor);
+        AuthorityCommandProto order =
+                generator.verb(random.pick(verbs), executor.get().state());
         recentOrders.add(order);
         if (recentOrders.size() > 4) {
             recentOrders.remove(0);
@@ -360,7 +381,9 @@ final class CoreActors {
             operations.add(new RequestedOperation(Mount.FIRST_TAG, ByteString.EMPTY));
         }
         sign(sender, 0, operations);
-        Reply open = executor.read(holders.get(0), CoreRequests.TAG, AuthorityCommands.proposalsAfter(lastApproved));
+        Reply open = executor.get()
+                .state()
+                .read(holders.get(0), CoreRequests.TAG, AuthorityCommands.proposalsAfter(lastApproved));
         for (Proposal each : Answer.of(open, RecordCodec.of(Proposal.Listing.class))
                 .orThrow()
                 .proposals()) {
@@ -390,7 +413,7 @@ final class CoreActors {
                     CoreRequests.TAG, CoreRequests.recall(Math.max(0, next - random.below(8)), random.below(4))));
         }
         long first = onceIn(30)
-                ? Limits.operationMax(executor.sequence() + 1) - random.below(3)
+                ? Limits.operationMax(executor.get().state().sequence() + 1) - random.below(3)
                 : Math.max(1, next + (onceIn(2) ? 0 : random.below(10) - 7));
         sign(client, instance, first, Math.max(1, first - random.pick(List.of(0, 2, 8, 30))), operations);
     }
@@ -429,7 +452,9 @@ final class CoreActors {
                 next,
                 0,
                 List.of(operationOf(CoreCommandProto.getDefaultInstance())));
-        return executor.isSpent(probe) && !onceIn(5) ? executor.firstFreeOperation(sender.client()) : next;
+        return executor.get().state().isSpent(probe) && !onceIn(5)
+                ? executor.get().state().firstFreeOperation(sender.client())
+                : next;
     }
 
     /** The floor is sometimes lower, so that an envelope that the leader has held back can still be executed. */
@@ -442,7 +467,7 @@ final class CoreActors {
         nextNumbers.merge(new ClientInstance(sender.id(), instance), first + operations.size(), Math::max);
         long errorMicros = onceIn(40) ? random.below(3) - 1 - random.below(2) * Limits.ENVELOPE_LIFETIME_MICROS : 0;
         ByteString bytes = new EnvelopeSigner(group.genesis.groupId(), sender, instance)
-                .at(executor.agreedTimeMicros() + errorMicros)
+                .at(executor.get().state().agreedTimeMicros() + errorMicros)
                 .sign(first, floor, operations);
         network.accept(group.envelopes.check(bytes).toOptional().orElseThrow());
     }

@@ -16,6 +16,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.ReleaseState;
@@ -123,24 +124,40 @@ final class CoreGroup {
     }
 
     BatchExecutor newExecutor(Genesis of) {
+        return newExecutor(of, Release.NUMBER);
+    }
+
+    private BatchExecutor newExecutor(Genesis of, long release) {
         List<Mount> mounts = TAGS.stream()
                 .map(tag -> Mounts.of(tag, "counter" + tag, Counter::new).withVersions(1, VERSIONS_MAX))
                 .toList();
-        return BatchExecutor.upgradable(of, envelopes, mounts, rules, signatures)
-                .inHistory(keys.historyId());
+        return new BatchExecutor(
+                of,
+                envelopes,
+                mounts,
+                ExecutorOptions.upgradable(rules)
+                        .verifyingWith(signatures)
+                        .inHistory(keys.historyId())
+                        .asRelease((int) release)
+                        .build());
     }
 
     /** An executor that has only the state of another, as after a restart or a state transfer. */
     BatchExecutor restored(Genesis of, StateImage state) throws MalformedStateException {
-        int release = (int) Math.max(Release.NUMBER, ReleaseState.of(state).last());
-        BatchExecutor executor = newExecutor(of).asRelease(release);
+        return restored(
+                of, state, Math.max(Release.NUMBER, ReleaseState.of(state).last()));
+    }
+
+    private BatchExecutor restored(Genesis of, StateImage state, long release) throws MalformedStateException {
+        BatchExecutor executor = newExecutor(of, release);
         executor.restore(state.copy());
         return executor;
     }
 
-    /** Lets an executor act as the release of its next batch, as if an operator had installed that. */
-    static BatchExecutor upgraded(BatchExecutor executor) {
-        return executor.asRelease((int) executor.nextPlatform().release());
+    /** The executor itself, unless its next batch needs another release. Then its replica restarts on that release. */
+    BatchExecutor upgraded(BatchExecutor executor) throws MalformedStateException {
+        long release = executor.nextPlatform().release();
+        return release == executor.ownPlatform().release() ? executor : restored(genesis, executor.snapshot(), release);
     }
 
     /** The answer to a service's command. It repeats the payload, so that results take memory. */

@@ -76,7 +76,6 @@ final class CoreRun {
     private final Scenario scenario;
     private final RandomStream random;
     private final CoreGroup group;
-    private final BatchExecutor executor;
     private final CoreModel model;
     private final Violations findings = new Violations();
     private final ExecutionChecks checks;
@@ -86,6 +85,7 @@ final class CoreRun {
     private final List<Envelope> pending = new ArrayList<>();
     private final List<Envelope> ordered = new ArrayList<>();
     private final List<Line> lines = new ArrayList<>();
+    private BatchExecutor executor;
     private BatchExecutor restarted;
 
     CoreRun(Scenario scenario) {
@@ -103,7 +103,11 @@ final class CoreRun {
         this.spent = new SpentEnvelopes(group, this::violate);
         this.copies = new StateCopyChecks(group, this::violate);
         this.actors = new CoreActors(
-                group, RandomStream.named(scenario.seed(), "core actors"), executor, model.permits(), this::signed);
+                group,
+                RandomStream.named(scenario.seed(), "core actors"),
+                () -> executor,
+                model.permits(),
+                this::signed);
     }
 
     /** Runs the schedule to its end, or to its first violation. Call it once. */
@@ -133,20 +137,21 @@ final class CoreRun {
 
     /** A single voter is a quorum for any announcement, and members that fill the client table cannot be evicted. */
     private boolean hasRoom() {
-        Configuration newest = executor.configurations().newest();
+        Configuration newest = executor.state().configurations().newest();
         return newest.voters().size() > 1 && newest.members().size() + 2 < group.rules.clientsMax();
     }
 
     private void age() throws MalformedStateException {
-        while (executor.sequence() < OLD_BATCHES) {
-            checks.executed(List.of(), executor.apply(new DecidedBatch(executor.sequence() + 1, List.of())), executor);
+        while (executor.state().sequence() < OLD_BATCHES) {
+            checks.executed(
+                    List.of(), executor.apply(new DecidedBatch(executor.state().sequence() + 1, List.of())), executor);
         }
         restarted = group.restored(group.genesis, executor.snapshot());
     }
 
     private void signed(Envelope envelope) {
         checks.signed(envelope);
-        spent.watch(envelope, executor);
+        spent.watch(envelope, executor.state());
         pending.add(envelope);
     }
 
@@ -154,11 +159,12 @@ final class CoreRun {
         actors.act();
         List<Envelope> envelopes = nextBatch();
         DecidedBatch batch = new DecidedBatch(
-                executor.sequence() + 1,
+                executor.state().sequence() + 1,
                 Lists.transform(envelopes, Envelope::bytes),
                 Lists.transform(envelopes, Envelope::digest));
-        Configuration deciding = executor.configuration();
-        BatchOutcome execution = CoreGroup.upgraded(executor).apply(batch, (id, operation, reply) -> {
+        Configuration deciding = executor.state().configuration();
+        executor = group.upgraded(executor);
+        BatchOutcome execution = executor.apply(batch, (id, operation, reply) -> {
             lines.add(new Line(batch.sequence(), id, operation, reply));
             spent.executed(id, reply);
             if (operation.service() == CoreRequests.TAG && ReplyProseCheck.isIn(reply)) {
@@ -180,7 +186,7 @@ final class CoreRun {
         if (random.below(COPY_EVERY) == 0) {
             copies.take(executor, random);
         } else if (random.below(4) == 0) {
-            copies.check(executor);
+            copies.check(executor.state());
         }
     }
 
@@ -208,8 +214,13 @@ final class CoreRun {
 
     private void followAfterRestarts(DecidedBatch batch, BatchOutcome expected) throws MalformedStateException {
         boolean restarts = random.below(RESTART_EVERY) == 0;
-        if (!CoreGroup.upgraded(restarted).apply(batch).chainHead().equals(expected.chainHead())
-                || (restarts && !restarted.stateRoots().equals(executor.stateRoots()))) {
+        restarted = group.upgraded(restarted);
+        if (!restarted.apply(batch).chainHead().equals(expected.chainHead())
+                || (restarts
+                        && !restarted
+                                .state()
+                                .stateRoots()
+                                .equals(executor.state().stateRoots()))) {
             violate(AGREEMENT, "an executor that was restored from its own state has other answers or another state");
         } else if (restarts) {
             restarted = group.restored(group.genesis, restarted.snapshot());
@@ -217,7 +228,12 @@ final class CoreRun {
     }
 
     private void violate(InvariantId invariant, String what) {
-        findings.add(new Violation(invariant, executor.sequence(), Violation.NOWHERE, executor.sequence(), what));
+        findings.add(new Violation(
+                invariant,
+                executor.state().sequence(),
+                Violation.NOWHERE,
+                executor.state().sequence(),
+                what));
     }
 
     private SimReport report() {
@@ -234,7 +250,7 @@ final class CoreRun {
                         .map(first -> new Violation(
                                 first.invariant(), 0, Violation.NOWHERE, first.sequence(), first.what(), last))
                         .toList(),
-                executor.chainHead(),
+                executor.state().chainHead(),
                 marks,
                 new TreeMap<>(),
                 new TreeMap<>(),

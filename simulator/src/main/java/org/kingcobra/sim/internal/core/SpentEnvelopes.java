@@ -13,6 +13,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.request.Envelope;
@@ -59,8 +60,8 @@ final class SpentEnvelopes {
         }
     }
 
-    void watch(Envelope envelope, BatchExecutor executor) {
-        if (!executor.isSpent(envelope)) {
+    void watch(Envelope envelope, GroupState state) {
+        if (!state.isSpent(envelope)) {
             watched.add(new Watched(envelope));
         }
         if (watched.size() > WATCHED_MAX) {
@@ -70,12 +71,12 @@ final class SpentEnvelopes {
 
     /** Asks for the verdicts on the next batch, and on one that follows within the window. */
     void check(BatchExecutor executor, RandomStream random) {
-        long sequence = executor.sequence();
-        BatchValidation validation = new BatchValidation(group.envelopes, () -> executor);
+        long sequence = executor.state().sequence();
+        BatchValidation validation = new BatchValidation(group.envelopes, () -> executor.state());
         for (Watched each : watched) {
             Envelope envelope = each.envelope;
             String name = "operation " + envelope.firstOperation() + " of " + envelope.client();
-            if (executor.isSpent(envelope)) {
+            if (executor.state().isSpent(envelope)) {
                 each.spentAfter = Math.min(each.spentAfter, sequence);
             } else if (each.spentAfter < sequence || isExecuted(envelope)) {
                 violate.accept(EXACTLY_ONCE, name + " was executed or had expired, and can be ordered again");
@@ -83,7 +84,7 @@ final class SpentEnvelopes {
             long judged = sequence + 1 + random.below(group.rules.window());
             boolean isValid = each.spentAfter > judged - group.rules.window()
                     && envelope.end() - 1 <= Limits.operationMax(judged)
-                    && (executor.configuration().replicaIdOf(envelope.client()) < 0 || fitsReplica(envelope));
+                    && (executor.state().configuration().replicaIdOf(envelope.client()) < 0 || fitsReplica(envelope));
             Validation.Verdict verdict =
                     validation.judge(Batch.of(List.of(envelope.bytes()), List.of(envelope.digest())), judged);
             if (isValid != (verdict == Validation.Verdict.VALID)) {

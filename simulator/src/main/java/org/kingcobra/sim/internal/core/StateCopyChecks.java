@@ -13,6 +13,7 @@ import java.util.function.BiConsumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.request.Envelope;
 import org.kingcobra.bft.internal.request.EnvelopeSigner;
@@ -56,27 +57,31 @@ final class StateCopyChecks {
     /** Keeps the present state twice. In one copy a replica then starts, as it does from a restored folder. */
     void take(BatchExecutor executor, RandomStream random) throws MalformedStateException {
         StateImage state = executor.snapshot();
-        BatchExecutor branch = group.restored(group.genesis, state);
-        forker = random.pick(executor.configuration().voters());
-        Identity replica = group.identity(executor.configuration().key(forker).orElseThrow());
-        long number = executor.firstFreeOperation(replica.id());
+        BatchExecutor branch = group.upgraded(group.restored(group.genesis, state));
+        forker = random.pick(executor.state().configuration().voters());
+        Identity replica =
+                group.identity(executor.state().configuration().key(forker).orElseThrow());
+        long number = executor.state().firstFreeOperation(replica.id());
         RequestedOperation start = new RequestedOperation(CoreRequests.TAG, CoreCommands.started(random.nextLong()));
         ByteString envelope = new EnvelopeSigner(group.genesis.groupId(), replica).sign(number, number, List.of(start));
-        CoreGroup.upgraded(branch).apply(new DecidedBatch(branch.sequence() + 1, List.of(envelope)));
+        branch.apply(new DecidedBatch(branch.state().sequence() + 1, List.of(envelope)));
         old = Optional.of(group.restored(group.genesis, state));
-        forked = Optional.of(branch).filter(_ -> number <= Limits.operationMax(branch.sequence()));
+        forked = Optional.of(branch)
+                .filter(_ -> number <= Limits.operationMax(branch.state().sequence()));
     }
 
     /** An old copy is no fork. A forked one is, until later starts of its replica have displaced the proof. */
-    void check(BatchExecutor executor) {
-        old.ifPresent(copy -> expectFork(executor, copy, OptionalLong.empty()));
+    void check(GroupState state) {
+        old.ifPresent(copy -> expectFork(state, copy.state(), OptionalLong.empty()));
         List<Long> own = starts.getOrDefault(forker, List.of());
-        forked.filter(copy -> own.size() < STARTS_KEPT || own.get(own.size() - STARTS_KEPT) < copy.sequence())
-                .ifPresent(copy -> expectFork(executor, copy, OptionalLong.of(copy.sequence())));
+        forked.filter(copy -> own.size() < STARTS_KEPT
+                        || own.get(own.size() - STARTS_KEPT) < copy.state().sequence())
+                .ifPresent(copy -> expectFork(
+                        state, copy.state(), OptionalLong.of(copy.state().sequence())));
     }
 
-    private void expectFork(BatchExecutor executor, BatchExecutor copy, OptionalLong expected) {
-        for (OptionalLong found : List.of(executor.fork(copy), copy.fork(executor))) {
+    private void expectFork(GroupState state, GroupState copy, OptionalLong expected) {
+        for (OptionalLong found : List.of(state.fork(copy), copy.fork(state))) {
             if (!found.equals(expected)) {
                 violate.accept(
                         CoreModel.INVARIANT,
@@ -88,32 +93,35 @@ final class StateCopyChecks {
 
     /** A recovered group keeps the time, the versions and the clients, and executes no old number again. */
     void checkRecovery(BatchExecutor executor, List<Envelope> ordered) throws MalformedStateException {
-        Authority kept = executor.configurations().newest().authority().orElseThrow();
+        Authority kept = executor.state().configurations().newest().authority().orElseThrow();
         List<String> operator = kept.parties().values().stream().limit(1).toList();
         Genesis genesis = new Genesis(
-                        executor.chainHead().bytes(), List.of(group.newKey()), kept.keys(), kept.threshold())
+                        executor.state().chainHead().bytes(), List.of(group.newKey()), kept.keys(), kept.threshold())
                 .withCharter(new Charter(kept.parties(), operator, new TreeMap<>(), Optional.empty()));
-        BatchExecutor next =
-                group.restored(genesis, executor.handOver(genesis, group.rules, executor.sequence() + 1, 0));
-        Configuration last = executor.configurations().newest();
+        GroupState next = group.restored(
+                        genesis,
+                        executor.handOver(genesis, group.rules, executor.state().sequence() + 1, 0))
+                .state();
+        Configuration last = executor.state().configurations().newest();
         boolean keepsPolicy = group.named.stream()
                 .map(Identity::id)
                 .filter(key -> last.replicaIdOf(key) < 0 && !last.isAuthorityKey(key))
-                .allMatch(key -> next.permits(key) == executor.permits(key)
+                .allMatch(key -> next.permits(key) == executor.state().permits(key)
                         && next.requester(key)
                                 .client()
-                                .equals(executor.requester(key).client()));
+                                .equals(executor.state().requester(key).client()));
         if (!keepsPolicy
-                || next.agreedTimeMicros() != executor.agreedTimeMicros()
-                || !versionsOf(next).equals(versionsOf(executor))) {
+                || next.agreedTimeMicros() != executor.state().agreedTimeMicros()
+                || !versionsOf(next).equals(versionsOf(executor.state()))) {
             violate.accept(CoreModel.INVARIANT, "a recovered group has other clients, or another time or version");
         } else if (!ordered.stream()
-                .allMatch(each -> each.end() - 1 > Limits.operationMax(executor.sequence()) || next.isSpent(each))) {
+                .allMatch(each ->
+                        each.end() - 1 > Limits.operationMax(executor.state().sequence()) || next.isSpent(each))) {
             violate.accept(EXACTLY_ONCE, "a recovered group can execute an operation of the old one again");
         }
     }
 
-    private static List<Integer> versionsOf(BatchExecutor executor) {
-        return executor.services().stream().map(ServiceStatus::activeVersion).toList();
+    private static List<Integer> versionsOf(GroupState state) {
+        return state.services().stream().map(ServiceStatus::activeVersion).toList();
     }
 }

@@ -109,6 +109,9 @@ public sealed interface SimEvent {
     /** A replica has learned that its state after a sequence differs from that of a quorum. */
     record Diverged(long atMicros, int replicaId, long sequence) implements AtReplica {}
 
+    /** A replica has found that the voters' results differ, so that no quorum shares its own. The sequence is its last batch. */
+    record SplitReported(long atMicros, int replicaId, long sequence) implements AtReplica {}
+
     /** A periodic sample of a replica's use of memory. */
     record UsageSampled(long atMicros, int replicaId, ResourceUsage usage) implements AtReplica {}
 

@@ -68,7 +68,12 @@ final class ClockReporter {
         loggedSequence = highestLoggedSequence + 1;
         long epochMicros = wallMicros();
         sample(node, epochMicros);
-        return isOn() && schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.executor()), false);
+        return isOn()
+                && schedule.isDue(
+                        periods * periodMicros(),
+                        epochMicros,
+                        StateTime.of(node.executor().state()),
+                        false);
     }
 
     private long wallMicros() {
@@ -111,7 +116,7 @@ final class ClockReporter {
 
     /** Sends a reading, if one is due. */
     void report(ReplicaNode node) {
-        StateTime state = StateTime.of(node.executor());
+        StateTime state = StateTime.of(node.executor().state());
         ClockVerdict verdict = read(state);
         long epochMicros = verdict.reportedMicros();
         boolean isReplaying = verdict.standing() == Standing.REPLAYING;
@@ -129,7 +134,8 @@ final class ClockReporter {
 
     private void send(ReplicaNode node, ClockVerdict verdict) {
         lastOperation = Math.max(
-                lastOperation + 1, node.executor().firstFreeOperation(identity().id()));
+                lastOperation + 1,
+                node.executor().state().firstFreeOperation(identity().id()));
         ByteString command = verdict.command(group.session().clockPeriodMicros());
         ByteString envelope = group.identities().sign(replicaId, lastOperation, command);
         group.publish(new ClockSent(group.nowMicros(), replicaId, verdict.reportedMicros()));

@@ -4,7 +4,6 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
@@ -132,13 +131,16 @@ final class CoverageMarkObserver implements Observer {
         }
         if (group.replica(replicaId)
                 .executor()
-                .filter(executor -> executor.agreedTimeMicros() > 0)
+                .filter(executor -> executor.state().agreedTimeMicros() > 0)
                 .isPresent()) {
             group.reach(Mark.TIME_AGREED);
         }
         if (event.sequence() > markedSequence) {
             markedSequence = event.sequence();
-            group.replica(replicaId).executor().map(BatchExecutor::faultRecord).ifPresent(this::mark);
+            group.replica(replicaId)
+                    .executor()
+                    .map(each -> each.state().faultRecord())
+                    .ifPresent(this::mark);
         }
     }
 

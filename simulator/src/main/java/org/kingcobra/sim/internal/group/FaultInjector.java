@@ -357,7 +357,9 @@ final class FaultInjector {
             return; // In mode ASYNC a restart keeps the votes only if the disk takes the record of a clean stop.
         }
         List<Page> pages = new ArrayList<>();
-        group.replica(replicaId).executor().ifPresent(executor -> executor.forEachStoredPage(pages::add));
+        group.replica(replicaId)
+                .executor()
+                .ifPresent(executor -> executor.state().forEachStoredPage(pages::add));
         if (!pages.isEmpty()
                 && (rotting.contains(replicaId)
                         || rotting.size()

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.Envelope;
 import org.kingcobra.bft.internal.request.EnvelopeSigner;
 import org.kingcobra.bft.internal.request.RequestedOperation;
@@ -37,10 +38,10 @@ abstract class OperatorScript implements Observer {
     }
 
     /** Signs commands with a key of the authority, and shows the envelope to the checks. */
-    final Envelope sign(Identity key, long number, List<RequestedOperation> operations, BatchExecutor executor) {
+    final Envelope sign(Identity key, long number, List<RequestedOperation> operations, GroupState state) {
         Envelope envelope = group.identities()
                 .read(new EnvelopeSigner(group.identities().groupId(), key)
-                        .at(executor.agreedTimeMicros())
+                        .at(state.agreedTimeMicros())
                         .sign(number, number, operations));
         group.publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, /* honest= */ false));
         return envelope;

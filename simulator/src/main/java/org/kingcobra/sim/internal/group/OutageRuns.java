@@ -98,8 +98,8 @@ public final class OutageRuns {
                 sequence = executed.sequence();
                 allowedMicros += Math.min(boundMicros, event.atMicros() - executedMicros);
                 executedMicros = event.atMicros();
-                long runningMicros = executed.executor().agreedTimeMicros()
-                        - executed.executor().outageMicros();
+                long runningMicros = executed.executor().state().agreedTimeMicros()
+                        - executed.executor().state().outageMicros();
                 if (runningMicros > allowedMicros) {
                     group.violate(
                             RUNNING_TIME,

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.kingcobra.bft.internal.archive.backup.BreakerPoll;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
@@ -142,7 +141,7 @@ final class RunawayHandlers implements Observer {
         Boolean before = wasSlow.get(replicaId, run);
         boolean isSlow = (before != null && forgetful.get(replicaId))
                 ? before
-                : (!node.executor().configurationAt(run.batch()).votes(replicaId) || random.below(4) > 0);
+                : (!node.executor().state().configurationAt(run.batch()).votes(replicaId) || random.below(4) > 0);
         wasSlow.put(replicaId, run, isSlow);
         return isSlow;
     }
@@ -263,7 +262,7 @@ final class RunawayHandlers implements Observer {
         Optional<BreakerPoll> poll = responses.keySet().stream()
                 .map(replicaId -> group.replica(replicaId).executor())
                 .flatMap(Optional::stream)
-                .map(BatchExecutor::configuration)
+                .map(executor -> executor.state().configuration())
                 .flatMap(voters -> BreakerPoll.of(voters, responses).stream())
                 .findFirst();
         poll.filter(seen -> polled.equals(Optional.of(seen.round())))

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchReplies;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
 import org.kingcobra.bft.internal.request.SignedReplies;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
@@ -78,8 +79,13 @@ public final class ScriptedReplica {
         group.broadcast(replicaId, new SimMessage.Ordering(message));
     }
 
-    public BatchExecutor state() {
-        return replica.node().executor();
+    public GroupState state() {
+        return replica.node().executor().state();
+    }
+
+    /** Its whole state, page by page. */
+    public StateImage snapshot() {
+        return replica.node().executor().snapshot();
     }
 
     public boolean isRunning() {

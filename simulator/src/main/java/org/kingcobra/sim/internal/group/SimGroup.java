@@ -19,6 +19,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.machine.MachineHost;
 import org.kingcobra.bft.internal.node.replica.StaleExecutionException;
@@ -318,7 +319,7 @@ final class SimGroup {
                 .filter(isIncluded)
                 .mapToObj(replicaId -> replica(replicaId).executor())
                 .flatMap(Optional::stream)
-                .max(Comparator.comparingLong(BatchExecutor::sequence));
+                .max(Comparator.comparingLong(executor -> executor.state().sequence()));
     }
 
     @Override
@@ -574,23 +575,18 @@ final class SimGroup {
         return shape.workload().isUpgraded();
     }
 
-    BatchExecutor newExecutor(List<Mount> mounts) {
-        BatchExecutor executor = isUpgraded() || releases.isSwitched()
-                ? BatchExecutor.upgradable(
-                        identities.genesis(),
-                        identities.envelopes().decided(),
-                        mounts,
-                        identities.rules(),
-                        identities.keys())
-                : new BatchExecutor(
-                        identities.genesis(),
-                        identities.envelopes().decided(),
-                        mounts,
-                        identities.rules(),
-                        identities.keys());
+    /** The options that all executors of this group share. */
+    ExecutorOptions.Builder executorOptions() {
+        ExecutorOptions.Builder options = isUpgraded() || releases.isSwitched()
+                ? ExecutorOptions.upgradable(identities.rules())
+                : ExecutorOptions.preset(identities.rules());
         setup.ifPresent(
-                given -> executor.inHistory(identities.historyId()).holding(given.storableMebibytes(), limits -> {}));
-        return executor;
+                given -> options.inHistory(identities.historyId()).holding(given.storableMebibytes(), limits -> {}));
+        return options.verifyingWith(identities.keys());
+    }
+
+    BatchExecutor newExecutor(List<Mount> mounts, ExecutorOptions.Builder options) {
+        return new BatchExecutor(identities.genesis(), identities.envelopes().decided(), mounts, options.build());
     }
 
     boolean isReplica(int node) {
@@ -636,7 +632,7 @@ final class SimGroup {
                                         ExecutorOutput.leaf(leaf).getEvent().getPayload())));
             }
             highestExecuted = Math.max(highestExecuted, event.sequence());
-            agreedMicros = Math.max(agreedMicros, event.executor().agreedTimeMicros());
+            agreedMicros = Math.max(agreedMicros, event.executor().state().agreedTimeMicros());
         }
         publish(event);
     }
@@ -655,7 +651,7 @@ final class SimGroup {
                         fresh,
                         replicas.get(replicaId)
                                 .executor()
-                                .map(executor -> executor.firstFreeOperation(client))
+                                .map(executor -> executor.state().firstFreeOperation(client))
                                 .orElse(1L));
             }
         }

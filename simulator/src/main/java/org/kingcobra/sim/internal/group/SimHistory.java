@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.archive.history.HistoryUpkeep;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
@@ -109,7 +109,7 @@ public final class SimHistory {
     }
 
     /** Whether the archive has the newest checkpoint that was due up to this state. */
-    boolean hasCheckpointOf(BatchExecutor state) {
+    boolean hasCheckpointOf(GroupState state) {
         return certified
                 >= Math.max(
                         state.newestMembership().configuredAt() - 1,
@@ -140,7 +140,7 @@ public final class SimHistory {
 
         @Override
         public long agreedTimeMicros() {
-            return node.executor().agreedTimeMicros();
+            return node.executor().state().agreedTimeMicros();
         }
 
         @Override

@@ -22,6 +22,7 @@ import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.Envelope;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.request.RequestedOperation;
@@ -132,7 +133,7 @@ final class SimOperator extends OperatorScript {
     private void poll() {
         polls++;
         group.newestState(replicaId -> !group.isByzantine(replicaId))
-                .filter(executor -> executor.sequence() >= group.highestExecuted())
+                .filter(executor -> executor.state().sequence() >= group.highestExecuted())
                 .ifPresent(this::proceed);
         isPolling = !steps.isEmpty() || !changes.isEmpty();
         if (isPolling) {
@@ -159,9 +160,9 @@ final class SimOperator extends OperatorScript {
 
     private void command(String what, AuthorityCommands.Command payload, Predicate<Configuration> isDone) {
         steps.add(new Step(what, executor -> {
-            boolean hasEnded = isDone.test(executor.configurations().newest());
-            if (!hasEnded && !isProposed(executor) && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
-                submit(List.of(payload), executor);
+            boolean hasEnded = isDone.test(executor.state().configurations().newest());
+            if (!hasEnded && !isProposed(executor.state()) && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
+                submit(List.of(payload), executor.state());
             }
             return hasEnded;
         }));
@@ -170,9 +171,9 @@ final class SimOperator extends OperatorScript {
     /** Sends commands until they are executed, with any outcome. The model of the core judges that. */
     private void once(List<AuthorityCommands.Command> commands) {
         steps.add(new Step("its commands to be executed", executor -> {
-            boolean hasEnded = !sent.isEmpty() && sent.stream().allMatch(executor::isSpent);
+            boolean hasEnded = !sent.isEmpty() && sent.stream().allMatch(executor.state()::isSpent);
             if (!hasEnded && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
-                submit(commands, executor);
+                submit(commands, executor.state());
             }
             return hasEnded;
         }));
@@ -197,7 +198,7 @@ final class SimOperator extends OperatorScript {
     private void restrictClients(int tries) {
         restrictClients();
         steps.add(new Step("nothing", executor -> {
-            if (tries > 1 && executor.permits(STRANGER)) {
+            if (tries > 1 && executor.state().permits(STRANGER)) {
                 changes.add(() -> restrictClients(tries - 1));
             }
             return true;
@@ -228,18 +229,18 @@ final class SimOperator extends OperatorScript {
                 AuthorityCommands.resume()));
     }
 
-    private static boolean isProposed(BatchExecutor executor) {
-        return executor.configurations().newest().members().values().stream()
-                .anyMatch(holder -> executor.toEndorse(holder.key()).isPresent());
+    private static boolean isProposed(GroupState state) {
+        return state.configurations().newest().members().values().stream()
+                .anyMatch(holder -> state.toEndorse(holder.key()).isPresent());
     }
 
     /**
      * As many holders as are needed send the commands, from the first client's machine. Spent commands may have been
      * refused, so they are signed anew.
      */
-    private void submit(List<AuthorityCommands.Command> commands, BatchExecutor executor) {
-        if (sent.stream().allMatch(executor::isSpent)) {
-            Configuration now = executor.configurations().newest();
+    private void submit(List<AuthorityCommands.Command> commands, GroupState state) {
+        if (sent.stream().allMatch(state::isSpent)) {
+            Configuration now = state.configurations().newest();
             Authority authority = now.authority().orElseThrow();
             List<RequestedOperation> operations = commands.stream()
                     .map(command -> new RequestedOperation(AuthorityCommands.TAG, command.in(now.number())))
@@ -248,16 +249,16 @@ final class SimOperator extends OperatorScript {
             sent = authority.keys().stream()
                     .skip(absent)
                     .limit(authority.threshold())
-                    .map(key -> sign(requireNonNull(holders.get(key)), operations, executor))
+                    .map(key -> sign(requireNonNull(holders.get(key)), operations, state))
                     .toList();
         }
         sent.forEach(this::send);
     }
 
-    private Envelope sign(Identity holder, List<RequestedOperation> operations, BatchExecutor executor) {
-        long number = Math.max(operation + 1, executor.firstFreeOperation(holder.id()));
+    private Envelope sign(Identity holder, List<RequestedOperation> operations, GroupState state) {
+        long number = Math.max(operation + 1, state.firstFreeOperation(holder.id()));
         operation = number + operations.size() - 1;
-        return sign(holder, number, operations, executor);
+        return sign(holder, number, operations, state);
     }
 
     private List<Integer> freeIds() {

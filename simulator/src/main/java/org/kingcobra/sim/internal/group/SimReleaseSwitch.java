@@ -75,7 +75,7 @@ final class SimReleaseSwitch extends OperatorScript {
         steps.add(new Step(
                 "the first services",
                 executor -> group.nowMicros() >= beginMicros
-                        && executor.hasServices()
+                        && executor.state().hasServices()
                         && executor.nextPlatform().java() > 0));
         if (random.below(2) == 0) {
             steps.add(new Step("a start that is too early", executor -> startTooEarly()));
@@ -126,16 +126,16 @@ final class SimReleaseSwitch extends OperatorScript {
         if (ordered.release() > releases.first() || ordered.java() > SimReleases.JAVA) {
             return true;
         }
-        if (order.filter(envelope -> !executor.isSpent(envelope)).isEmpty()) {
+        if (order.filter(envelope -> !executor.state().isSpent(envelope)).isEmpty()) {
             ChangeSetting change = releases.first() == Release.FIRST
                     ? new ChangeSetting(ChangeSetting.JAVA_RELEASE, String.valueOf(SimReleases.JAVA + 1))
                     : new ChangeSetting(ChangeSetting.RELEASE, String.valueOf(releases.next()));
             Identity key = group.identities().authority();
-            operation = Math.max(operation + 1, executor.firstFreeOperation(key.id()));
+            operation = Math.max(operation + 1, executor.state().firstFreeOperation(key.id()));
             ByteString command = AuthorityCommands.request(change.requestTo(CoreModel.CORE))
-                    .in(executor.configurations().newest().number());
+                    .in(executor.state().configurations().newest().number());
             order = Optional.of(
-                    sign(key, operation, List.of(new RequestedOperation(CoreRequests.TAG, command)), executor));
+                    sign(key, operation, List.of(new RequestedOperation(CoreRequests.TAG, command)), executor.state()));
         }
         send(order.orElseThrow());
         return false;

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.archive.backup.BackupTaker;
 import org.kingcobra.bft.internal.archive.backup.SwitchProof;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
 import org.kingcobra.bft.internal.execution.governance.Platform;
 import org.kingcobra.bft.internal.node.replica.ReleaseGate;
 import org.kingcobra.bft.internal.storage.Release;
@@ -97,16 +98,14 @@ final class SimReleases {
     /** Follows the batches of honest replicas. */
     void executed(BatchExecutor executor) {
         if (!executor.ownPlatform().runs(executor.nextPlatform())) {
-            switchedAt = Math.min(switchedAt, executor.sequence());
+            switchedAt = Math.min(switchedAt, executor.state().sequence());
         }
     }
 
-    BatchExecutor actAs(int release, BatchExecutor executor) {
+    ExecutorOptions.Builder actAs(int release, ExecutorOptions.Builder options) {
         return isSwitched
-                ? executor.asRelease(release)
-                        .onJava(JAVA, /* isShared= */ false)
-                        .startingAt(new Release.Start(first, 0))
-                : executor;
+                ? options.asRelease(release).onJava(JAVA, /* isShared= */ false).startingAt(new Release.Start(first, 0))
+                : options;
     }
 
     ModelReleases model() {
@@ -114,7 +113,7 @@ final class SimReleases {
     }
 
     private List<ServiceProto> servicesOf(long release) {
-        BatchExecutor executor = group.newExecutor(group.session().mountsIn((int) release));
+        BatchExecutor executor = group.newExecutor(group.session().mountsIn((int) release), group.executorOptions());
         return CoreModel.parse(executor.announcement()).getAnnounce().getServicesList();
     }
 

@@ -20,6 +20,8 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.HandlerObserver;
 import org.kingcobra.bft.internal.execution.machine.MachineHost;
 import org.kingcobra.bft.internal.message.Admission;
@@ -36,8 +38,10 @@ import org.kingcobra.bft.internal.node.replica.AddressCheck;
 import org.kingcobra.bft.internal.node.replica.Boot;
 import org.kingcobra.bft.internal.node.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.node.replica.ReplicaIo;
+import org.kingcobra.bft.internal.node.replica.ReplicaListener;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
 import org.kingcobra.bft.internal.node.replica.ResourceUsage;
+import org.kingcobra.bft.internal.node.replica.SplitDetector;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.Validation;
@@ -123,6 +127,7 @@ final class SimReplica {
     private final RandomStream compilations;
     private CostModel costs;
     private SimBudgets budgets;
+    private SplitWatch splits;
     private CatchUpCheck catchUp = new CatchUpCheck(0, 0);
     private boolean isTickDue;
     private boolean isUsageDue;
@@ -147,11 +152,13 @@ final class SimReplica {
         this.loop = new SimLoop(clock, group.random("inbox " + replicaId), new Turns());
         this.costs = new CostModel(loop::charge);
         this.budgets = new SimBudgets(group, replicaId, this::offer);
+        this.splits = new SplitWatch(group, replicaId);
         this.installs = group.random("installs " + replicaId);
         this.compilations = group.random("compilations " + replicaId);
         this.clockReporter = new ClockReporter(group, replicaId);
         this.replies = new SimReplyRouter(group, replicaId, clockReporter);
-        this.validation = new BatchValidation(group.identities().envelopes(), () -> node().executor());
+        this.validation = new BatchValidation(
+                group.identities().envelopes(), () -> node().executor().state());
     }
 
     /** From its next start, the replica knows these configurations and keeps a history. */
@@ -183,14 +190,16 @@ final class SimReplica {
                 group.settings(),
                 transfer(),
                 () -> newExecutor(mounts),
-                executor -> new ObservedValidation(
-                        new BatchValidation(group.identities().envelopes(), executor)));
+                state -> new ObservedValidation(
+                        new BatchValidation(group.identities().envelopes(), state)));
     }
 
     private BatchExecutor newExecutor(List<Mount> mounts) {
-        BatchExecutor executor = group.releases().actAs(release, group.newExecutor(mounts));
-        executor.compileCodecsAfter(1 << compilations.below(COMPILE_USES_BITS));
-        return executor.hostedBy(machines).observedBy(new Watchdog());
+        ExecutorOptions.Builder options = group.releases()
+                .actAs(release, group.executorOptions())
+                .compilingCodecsAfter(1 << compilations.below(COMPILE_USES_BITS))
+                .hostedBy(machines);
+        return group.newExecutor(mounts, options).observedBy(new Watchdog());
     }
 
     /** Gives up the handlers that the run lets hang, as the watchdog of production does. */
@@ -280,7 +289,9 @@ final class SimReplica {
             wakeAtMicros = Long.MAX_VALUE;
             group.publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
             long highestLogged = start.get().highestSequence();
-            node = Optional.of(new ReplicaNode(config, new Io(), start.get()));
+            splits = new SplitWatch(group, replicaId);
+            Io io = new Io();
+            node = Optional.of(new ReplicaNode(config, io, io, start.get()));
             history.ifPresent(archive -> archive.open(node()));
             isTickDue = false;
             highestAccepted = 0;
@@ -379,11 +390,16 @@ final class SimReplica {
     }
 
     long executed() {
-        return node.map(running -> running.executor().sequence()).orElse(0L);
+        return node.map(running -> running.executor().state().sequence()).orElse(0L);
     }
 
     Digest chainHead() {
-        return node.map(running -> running.executor().chainHead()).orElse(Digest.ZERO);
+        return node.map(running -> running.executor().state().chainHead()).orElse(Digest.ZERO);
+    }
+
+    /** The chain head that it claims in a heartbeat. */
+    SplitDetector.ChainHead lastHead() {
+        return splits.detector().lastHead();
     }
 
     /** The replica's use of memory; empty while it is down. */
@@ -427,6 +443,8 @@ final class SimReplica {
             if (ordering.message() instanceof Message.Status status && hears()) {
                 catchUp.received(from, status);
             }
+            order().ifPresent(order ->
+                    splits.received(from, ordering.message(), order.membership().voters()));
             budgets.deliver(from, ordering, receiver);
             if (ordering.message() instanceof Message.Echo echo) {
                 group.echoes(replicaId).received(from, receiver.awakeMicros() - echo.sentMicros());
@@ -537,7 +555,7 @@ final class SimReplica {
      */
     void answersRead(ReadResponse answer) {
         ReadMark mark = answer.mark();
-        costs.read(answer.result().isPresent() ? node().executor().readSteps() : 0);
+        costs.read(answer.result().isPresent() ? node().executor().state().readSteps() : 0);
         if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
             String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
             group.violate(LINEARIZABILITY, replicaId, "it answers a read with " + mark + ", but " + fault);
@@ -554,7 +572,7 @@ final class SimReplica {
     }
 
     /** The effects of one run of the replica's process. After a crash they are dropped. */
-    private final class Io implements ReplicaIo {
+    private final class Io implements ReplicaIo, ReplicaListener {
         private final long run = runs;
         private Optional<SimMessage.Ordering> latest = Optional.empty();
         private boolean hasSynced;
@@ -604,6 +622,9 @@ final class SimReplica {
                     highestAccepted =
                             Math.max(highestAccepted, cast.vote().slot().sequence());
                 }
+                if (message instanceof Message.Checkpoint own) {
+                    splits.detector().onOwnCheckpoint(own);
+                }
                 outbox.send(to, wrapped(message));
             }
         }
@@ -630,10 +651,11 @@ final class SimReplica {
         public void executed(DecidedBatch batch, BatchOutcome execution) {
             if (isAlive()) {
                 BatchExecutor executor = node().executor();
-                group.machines().verify(replicaId, executor.configurations());
-                group.identities().learn(executor.newestMembership());
+                group.machines().verify(replicaId, executor.state().configurations());
+                group.identities().learn(executor.state().newestMembership());
                 catchUp.progressed(clock.nowMicros());
                 budgets.executed(batch);
+                splits.detector().onExecuted(execution.sequence(), execution.chainHead());
                 costs.executed(batch.envelopes(), execution);
                 group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, executor));
                 replies.answer(batch, execution);
@@ -690,7 +712,7 @@ final class SimReplica {
         }
 
         @Override
-        public void restored(BatchExecutor state) {
+        public void restored(GroupState state) {
             if (isAlive()) {
                 AtomicLong pages = new AtomicLong();
                 state.forEachStoredPage(page -> pages.incrementAndGet());
@@ -698,6 +720,7 @@ final class SimReplica {
                         ? 0
                         : installs.below(Ints.saturatedCast(
                                 SLOW_INSTALLS * group.settings().leaderTimeoutMicros()));
+                splits.detector().onStateReplaced();
                 costs.installed(pages.get(), slowMicros);
                 catchUp.progressed(clock.nowMicros());
                 group.publish(new Restored(group.nowMicros(), replicaId, state.sequence(), state.chainHead()));
@@ -711,11 +734,14 @@ final class SimReplica {
 
         @Override
         public void stable(long sequence) {
+            if (isAlive()) {
+                splits.detector().onStable(sequence);
+            }
             publishIfAlive(new CheckpointStable(group.nowMicros(), replicaId, sequence));
         }
 
         @Override
-        public void report(Evidence evidence) {
+        public void report(Evidence evidence, Membership known) {
             publishIfAlive(new Reported(group.nowMicros(), replicaId, evidence));
         }
 
@@ -748,6 +774,7 @@ final class SimReplica {
             if (isAlive()) {
                 group.machines().verifyLearned(replicaId, chain);
                 budgets.configured(peers.values());
+                splits.configured(peers);
                 group.machines().configured(replicaId, peers);
             }
         }

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.Configuration;
@@ -51,7 +52,9 @@ final class SimUpgrade extends OperatorScript {
         super(group);
         this.random = group.random("upgrade");
         this.signals = new RuntimeSignals(group);
-        this.first = group.newExecutor(group.session().earlierMounts()).services();
+        this.first = group.newExecutor(group.session().earlierMounts(), group.executorOptions())
+                .state()
+                .services();
     }
 
     /** Generates the script, most of which runs while there are faults. */
@@ -63,7 +66,7 @@ final class SimUpgrade extends OperatorScript {
         boolean mayStop = !group.deployment().forgets(); // A replica that stops must not cost the group its votes.
         int rolledBack = mayStop && random.below(2) == 0 ? random.below(order.size()) : -1;
         boolean ordersEarly = mayStop && random.below(3) == 0;
-        steps.add(new Step("the first services", BatchExecutor::hasServices));
+        steps.add(new Step("the first services", each -> each.state().hasServices()));
         for (int i = 0; i < order.size(); i++) {
             if (ordersEarly && i == order.size() - 1) {
                 steps.add(new Step("an early order", this::order));
@@ -76,7 +79,7 @@ final class SimUpgrade extends OperatorScript {
         order.forEach(replicaId -> install(replicaId, true));
         steps.add(new Step(
                 "the new versions to become active",
-                executor -> isComplete(executor) || (isHeldUp() && !order(executor))));
+                executor -> isComplete(executor.state()) || (isHeldUp() && !order(executor))));
         pollLater();
     }
 
@@ -112,8 +115,8 @@ final class SimUpgrade extends OperatorScript {
         return true;
     }
 
-    private boolean isComplete(BatchExecutor executor) {
-        return executor.services().stream()
+    private boolean isComplete(GroupState state) {
+        return state.services().stream()
                         .filter(service -> service.activeVersion() == service.newestVersion())
                         .count()
                 == group.session().mounts().size();
@@ -134,19 +137,19 @@ final class SimUpgrade extends OperatorScript {
             return false;
         }
         hasOrdered = true;
-        group.identities().approvers().forEach(key -> approveSwitches(key, executor));
+        group.identities().approvers().forEach(key -> approveSwitches(key, executor.state()));
         return true;
     }
 
-    private void approveSwitches(Identity authority, BatchExecutor executor) {
-        operation = Math.max(operation + group.session().mounts().size(), executor.firstFreeOperation(authority.id()));
+    private void approveSwitches(Identity authority, GroupState state) {
+        operation = Math.max(operation + group.session().mounts().size(), state.firstFreeOperation(authority.id()));
         List<RequestedOperation> orders = group.session().mounts().stream()
                 .map(mount -> new RequestedOperation(
                         CoreRequests.TAG,
                         AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
-                                .in(executor.configurations().newest().number())))
+                                .in(state.configurations().newest().number())))
                 .toList();
-        send(sign(authority, operation, orders, executor));
+        send(sign(authority, operation, orders, state));
     }
 
     private void pollLater() {
@@ -167,7 +170,7 @@ final class SimUpgrade extends OperatorScript {
         if (group.nowMicros() < healAtMicros) {
             IntStream.range(0, group.replicaCount())
                     .filter(group::isByzantine)
-                    .forEach(replicaId -> announceFalsely(replicaId, executor));
+                    .forEach(replicaId -> announceFalsely(replicaId, executor.state()));
         }
         if (steps.element().attempt().test(executor)) {
             steps.remove();
@@ -176,7 +179,7 @@ final class SimUpgrade extends OperatorScript {
     }
 
     /** It claims random versions of some services, which its code may lack. */
-    private void announceFalsely(int replicaId, BatchExecutor executor) {
+    private void announceFalsely(int replicaId, GroupState state) {
         List<Mount> claimed = group.session().mounts().stream()
                 .filter(mount -> random.below(4) > 0)
                 .map(mount -> {
@@ -185,8 +188,9 @@ final class SimUpgrade extends OperatorScript {
                 })
                 .toList();
         Identity key = group.identities().replica(replicaId);
-        long number = executor.firstFreeOperation(key.id());
-        ByteString announcement = group.newExecutor(claimed).announcement();
+        long number = state.firstFreeOperation(key.id());
+        ByteString announcement =
+                group.newExecutor(claimed, group.executorOptions()).announcement();
         group.broadcast(replicaId, new SimMessage.Request(group.identities().sign(replicaId, number, announcement)));
     }
 
@@ -210,7 +214,7 @@ final class SimUpgrade extends OperatorScript {
             if (first.stream()
                     .noneMatch(old -> old.tag() == service.tag() && old.newestVersion() >= service.activeVersion())) {
                 hasSwitched = true;
-                judge(replicaId, event.sequence(), executor.configuration(), service);
+                judge(replicaId, event.sequence(), executor.state().configuration(), service);
             }
         }
     }

@@ -464,8 +464,8 @@ public final class CoreModel implements Model.Clients {
         FirstDifference found = new FirstDifference();
         if (hasChanged) {
             hasChanged = false;
-            members.compare(executor, found);
-            convictions.compare(executor, found);
+            members.compare(executor.state(), found);
+            convictions.compare(executor.state(), found);
             versions.compare(executor, settings::hasAnnouncedHeap, found);
             settings.compare(executor, found);
         }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.membership.Configuration.Member;
@@ -232,9 +232,9 @@ final class ModelConvictions {
                 Optional.ofNullable(members.successors().get(offense.key())).filter(_ -> isNewest(entry)));
     }
 
-    void compare(BatchExecutor executor, FirstDifference found) {
+    void compare(GroupState state, FirstDifference found) {
         FaultRecord expected = record();
-        FaultRecord actual = executor.faultRecord();
+        FaultRecord actual = state.faultRecord();
         found.expect("the list of convictions", expected.convictions(), actual.convictions());
         found.expect("the record of replicas", expected.replicas(), actual.replicas());
         found.expect("the number of replacements left", expected.replacementsLeft(), actual.replacementsLeft());
@@ -249,11 +249,11 @@ final class ModelConvictions {
             found.expect(
                     "the confirmation that a member must send",
                     Optional.of(confirmation).filter(_ -> owes),
-                    executor.toConfirm(member.key()));
+                    state.toConfirm(member.key()));
             found.expect(
                     "a standby's rank to take over",
                     candidates(member.party()).indexOf(member.key()),
-                    executor.rankToTakeOver(member.key()).orElse(-1));
+                    state.rankToTakeOver(member.key()).orElse(-1));
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.message.Membership;
@@ -388,24 +388,22 @@ final class ModelMembers {
         configurationBegins = changeBegins;
     }
 
-    void compare(BatchExecutor executor, FirstDifference found) {
-        MembershipChange actual = executor.newestMembership();
-        long next = executor.sequence() + 1;
+    void compare(GroupState state, FirstDifference found) {
+        MembershipChange actual = state.newestMembership();
+        long next = state.sequence() + 1;
         found.expect(
-                "the newest configuration", newest(), executor.configurations().newest());
-        found.expect("the next batch's configuration", at(next), executor.configuration());
+                "the newest configuration", newest(), state.configurations().newest());
+        found.expect("the next batch's configuration", at(next), state.configuration());
         found.expect(
                 "the next batch's membership",
                 changes - (isChanging(next) ? 1 : 0),
-                Membership.countOf(executor.membership().id()));
+                Membership.countOf(state.membership().id()));
         found.expect("the newest membership's first batch", changeBegins, actual.firstSequence());
         found.expect("the newest configuration's first batch", configurationBegins, actual.configuredAt());
         found.expect("the list of skipped leaders", skipped, actual.skipped());
         newest().members().forEach((replicaId, member) -> {
             found.expect(
-                    "the proposal that a member must endorse",
-                    toEndorse(member.key()),
-                    executor.toEndorse(member.key()));
+                    "the proposal that a member must endorse", toEndorse(member.key()), state.toEndorse(member.key()));
             found.expect(
                     "the incarnation of a member",
                     nonces.getOrDefault(member.key(), Roster.NOT_JOINED.bytes()),

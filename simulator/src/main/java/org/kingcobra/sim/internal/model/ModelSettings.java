@@ -147,7 +147,7 @@ final class ModelSettings {
     }
 
     void compare(BatchExecutor executor, FirstDifference found) {
-        found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
+        found.expect("the storage limit", bytesMax, executor.state().storage().bytesMax());
         found.expect("the Java release", javaRelease, executor.orderedPlatform().java());
         found.expect(
                 "the ordered release",

@@ -279,13 +279,16 @@ final class ModelVersions {
         }
         List<ServiceProto> own =
                 CoreModel.parse(executor.announcement()).getAnnounce().getServicesList();
-        List<ServiceStatus> actual = executor.services();
+        List<ServiceStatus> actual = executor.state().services();
         found.expect(
                 "the status of the services",
                 Streams.zip(
                                 own.stream(),
                                 actual.stream(),
-                                (service, mount) -> status(service, mount.oldestVersion(), executor.sequence()))
+                                (service, mount) -> status(
+                                        service,
+                                        mount.oldestVersion(),
+                                        executor.state().sequence()))
                         .toList(),
                 actual);
         for (ClientId key : announcers) {

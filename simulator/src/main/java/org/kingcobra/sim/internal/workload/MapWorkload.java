@@ -17,7 +17,6 @@ import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;
@@ -65,7 +64,7 @@ public final class MapWorkload extends SingleServiceWorkload {
 
     @Override
     Mount mount() {
-        return Services.mount(TextOperations.TAG, "maps", Texts::new);
+        return TextOperations.mountTyped("maps", Texts::new);
     }
 
     private static int bucket(String text) {

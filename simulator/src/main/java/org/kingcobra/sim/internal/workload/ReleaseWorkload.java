@@ -16,7 +16,6 @@ import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
@@ -137,7 +136,7 @@ public final class ReleaseWorkload implements Workload {
 
         @Override
         public List<Mount> mountsIn(int release) {
-            return List.of(Services.mount(TextOperations.TAG, "bank", service -> new Bank(service, release)));
+            return List.of(TextOperations.mountTyped("bank", service -> new Bank(service, release)));
         }
 
         @Override

@@ -151,7 +151,7 @@ public final class UpgradeWorkload implements Workload {
         public List<Check> invariants(Violations findings, Model.Order order) {
             return List.of(event -> {
                 if (event instanceof Executed executed) {
-                    for (ServiceStatus service : executed.executor().services()) {
+                    for (ServiceStatus service : executed.executor().state().services()) {
                         versionsOf(service.tag()).putIfAbsent(service.sinceSequence(), service.activeVersion());
                     }
                 }

@@ -35,6 +35,6 @@ class AuthorityCommandGeneratorTest {
         AuthorityCommandGenerator generator = new AuthorityCommandGenerator(
                 random, new ReplayMaterial(random), AuthorityCommandGeneratorTest::newKey);
 
-        assertEquals(verb, generator.draw(verb, group).getCommandCase());
+        assertEquals(verb, generator.draw(verb, group.state()).getCommandCase());
     }
 }

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Ordered;
@@ -24,6 +26,7 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent.Diverged;
+import org.kingcobra.sim.internal.event.SimEvent.SplitReported;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
@@ -38,10 +41,15 @@ class BrokenServiceTest {
             .withBatchesUpTo(16, 1 << 20)
             .withPendingEnvelopesMax(256)
             .withTimersMicros(200_000, 50_000, 500_000);
+    private static final Set<Integer> ALL = Set.of(0, 1, 2, 3);
+
+    /** The replicas that have reported a split. */
+    private final Set<Integer> split = new TreeSet<>();
 
     @Test
     void theFirstDivergingCommandOfAServiceThatIsNotDeterministicIsNamedAndNoReplicaConvicted() {
         SimReport report = run(3);
+        assertEquals(ALL, split);
         Violation first = report.violations().get(0);
         assertEquals(AGREEMENT, first.invariant(), report.violations().toString());
         assertTrue(first.what().startsWith("command "), first.what());
@@ -70,11 +78,13 @@ class BrokenServiceTest {
     @Test
     void aServiceThatIsDeterministicIsNotSuspected() {
         assertEquals(List.of(), run(Integer.MAX_VALUE).violations());
+        assertEquals(Set.of(), split);
     }
 
     @Test
     void statesThatDifferAreReportedThoughNoReplyDiffers() {
         SimReport report = run(counter -> new Secretive(counter.incrementAndGet()));
+        assertEquals(ALL, split);
         assertFalse(report.isClean());
         assertTrue(
                 report.violations()
@@ -114,6 +124,7 @@ class BrokenServiceTest {
                 report.violations().get(0).what().startsWith("command "),
                 report.violations().toString());
         assertEquals(1, diverged.size(), "noticed that they have diverged: " + diverged);
+        assertTrue(diverged.containsAll(split), "have reported a split: " + split);
         assertFalse(report.violations().toString().contains("liveness"), "it was not repaired: " + report.violations());
         assertFalse(
                 report.violations().toString().contains("no-false-accusation"),
@@ -143,7 +154,7 @@ class BrokenServiceTest {
                 report.violations().toString());
     }
 
-    private static SimReport run(int honestUntil) {
+    private SimReport run(int honestUntil) {
         return run(counter -> new Counter(counter.incrementAndGet(), honestUntil));
     }
 
@@ -151,11 +162,11 @@ class BrokenServiceTest {
         StateMachine create(AtomicInteger instances);
     }
 
-    private static SimReport run(Factory factory) {
+    private SimReport run(Factory factory) {
         return run(factory, event -> {});
     }
 
-    private static SimReport run(Factory factory, Observer watcher) {
+    private SimReport run(Factory factory, Observer watcher) {
         AtomicInteger instances = new AtomicInteger();
         Scenario scenario = Scenario.DEFAULT
                 .withReplicas(4)
@@ -171,7 +182,12 @@ class BrokenServiceTest {
                         "broken",
                         () -> factory.create(instances),
                         (client, number, random) -> ByteString.copyFromUtf8("add")),
-                watcher);
+                event -> {
+                    if (event instanceof SplitReported reported) {
+                        split.add(reported.replicaId());
+                    }
+                    watcher.on(event);
+                });
     }
 
     /** From some command on, its answers depend on which object of its class it is. */

@@ -179,7 +179,7 @@ final class CheckFixture {
     BatchOutcome apply(int replicaId, ByteString... batch) {
         return executors
                 .get(replicaId)
-                .apply(new DecidedBatch(executors.get(replicaId).sequence() + 1, List.of(batch)));
+                .apply(new DecidedBatch(executors.get(replicaId).state().sequence() + 1, List.of(batch)));
     }
 
     void publish(int replicaId, List<ByteString> batch, BatchOutcome execution) {

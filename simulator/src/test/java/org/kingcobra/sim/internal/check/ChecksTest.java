@@ -49,6 +49,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Diverged;
 import org.kingcobra.sim.internal.event.SimEvent.Reported;
 import org.kingcobra.sim.internal.event.SimEvent.Restored;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
+import org.kingcobra.sim.internal.event.SimEvent.SplitReported;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.internal.event.SimEvent.Suspected;
 import org.kingcobra.sim.internal.event.SimEvent.Unanswered;
@@ -343,6 +344,12 @@ class ChecksTest {
         fixture.expect();
         fixture.deceived.clear();
         fixture.checks.on(new Suspected(2, 0, 1, "says so"));
+        fixture.expect(NO_FALSE_ACCUSATION);
+    }
+
+    @Test
+    void aSplitThatIsReportedWithoutADivergenceIsAFalseAccusation() {
+        fixture.checks.on(new SplitReported(1, 0, 8));
         fixture.expect(NO_FALSE_ACCUSATION);
     }
 

@@ -277,8 +277,9 @@ final class ForkSchedule {
         int side = random.below(2);
         long operation = group.replica(replicaId)
                 .executor()
-                .map(executor -> executor.firstFreeOperation(
-                        group.identities().replica(replicaId).id()))
+                .map(executor -> executor.state()
+                        .firstFreeOperation(
+                                group.identities().replica(replicaId).id()))
                 .orElse(1L);
         ByteString nonce = Digest.hasher().add(random.nextLong()).digest().bytes();
         ByteString envelope = new EnvelopeSigner(

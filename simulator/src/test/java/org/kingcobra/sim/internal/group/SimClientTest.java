@@ -135,7 +135,8 @@ class SimClientTest {
                                 .contains(found.invariant())),
                 () -> group.violations().toString());
         assertEquals(
-                faulty, group.replica(0).executor().orElseThrow().faultRecord().convictedVoters());
+                faulty,
+                group.replica(0).executor().orElseThrow().state().faultRecord().convictedVoters());
         assertTrue(blamed.stream().allMatch(fault -> !fault.isProof() || faulty.contains(fault.replica())));
     }
 

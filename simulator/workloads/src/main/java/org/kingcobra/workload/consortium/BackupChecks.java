@@ -27,7 +27,7 @@ import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.internal.archive.backup.BackupTaker;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
@@ -122,7 +122,7 @@ final class BackupChecks {
         if (isQuiet) {
             group.awaitRest();
         }
-        long answered = group.oracle.reference().sequence();
+        long answered = group.oracle.reference().state().sequence();
         boolean asksForCheckpoint = random.below(2) == 0;
         Backups.Backup backup = take(file, asksForCheckpoint);
         group.awaitRest();
@@ -157,8 +157,11 @@ final class BackupChecks {
 
     /** Only then can a later release open the file. Under faults, the group may fail to take a checkpoint in time. */
     private void requireNoTail(Path file, Backups.Backup backup) throws IOException, MalformedStateException {
-        long checkpoint =
-                new StoredGroup(file).restoreCheckpoint(mounts).executor().sequence();
+        long checkpoint = new StoredGroup(file)
+                .restoreCheckpoint(mounts)
+                .executor()
+                .state()
+                .sequence();
         InvariantViolationException.unless(
                 checkpoint == backup.sequence(), TRUE_RECORDS, "%s has a tail after checkpoint %s", backup, checkpoint);
     }
@@ -195,6 +198,7 @@ final class BackupChecks {
             long recovered = new StoredGroup(both, Optional.of(GroupRecord.of(group.config())), Optional.empty())
                     .restore(mounts)
                     .executor()
+                    .state()
                     .sequence();
             InvariantViolationException.unless(
                     recovered == last,
@@ -229,7 +233,7 @@ final class BackupChecks {
     /** A restore executes the batches after the checkpoint again, and must warn if the release answers them differently. */
     private void checkOtherAnswers(Path source, long last) throws IOException, MalformedStateException {
         StoredGroup stored = new StoredGroup(source);
-        long checkpoint = stored.restoreCheckpoint(mounts).executor().sequence();
+        long checkpoint = stored.restoreCheckpoint(mounts).executor().state().sequence();
         if (group.oracle.outcomes().tailMap(checkpoint, false).values().stream()
                 .filter(each -> each.execution().sequence() <= last)
                 .flatMap(each -> each.calls().stream())
@@ -254,11 +258,11 @@ final class BackupChecks {
         Optional<StoredGroup.Restored> restored = restore(backup, group.historyId());
         if (restored.isPresent()) {
             InvariantViolationException.unless(
-                    restored.get().executor().sequence() <= last
+                    restored.get().executor().state().sequence() <= last
                             && (!restored.get().warnings().isEmpty() || warnsOfRelease(restored.get())),
                     TRUE_RECORDS,
                     "an altered backup is accepted");
-            group.oracle.checkState(restored.get().executor(), TRUE_RECORDS, "an altered backup");
+            group.oracle.checkState(restored.get().executor().state(), TRUE_RECORDS, "an altered backup");
         }
     }
 
@@ -292,21 +296,21 @@ final class BackupChecks {
                 TRUE_RECORDS,
                 "a copy of the group describes it falsely");
         InvariantViolationException.unless(
-                restored.executor().sequence() == sequence
+                restored.executor().state().sequence() == sequence
                         && stored.sequence() == sequence
                         && !warnsOfRelease(restored),
                 TRUE_RECORDS,
                 "a copy of batch %s claims batch %s, gives batch %s, and warns %s",
                 sequence,
                 stored.sequence(),
-                restored.executor().sequence(),
+                restored.executor().state().sequence(),
                 restored.differences());
-        group.oracle.checkState(restored.executor(), TRUE_RECORDS, "a restored copy");
-        if (sequence == group.oracle.reference().sequence()) {
-            group.oracle.checkRead(restored.executor(), ClientId.AUTHORITY, STAMPS);
+        group.oracle.checkState(restored.executor().state(), TRUE_RECORDS, "a restored copy");
+        if (sequence == group.oracle.reference().state().sequence()) {
+            group.oracle.checkRead(restored.executor().state(), ClientId.AUTHORITY, STAMPS);
         }
         Mount one = random.pick(mounts);
-        BatchExecutor part = stored.restoreCheckpoint(List.of(one)).executor();
+        GroupState part = stored.restoreCheckpoint(List.of(one)).executor().state();
         ConsortiumOracle.Outcome then = group.oracle.outcomes().get(part.sequence());
         InvariantViolationException.unless(
                 sequence - part.sequence() <= 3L * part.rules().checkpointInterval()
@@ -334,7 +338,7 @@ final class BackupChecks {
                 business.run();
             }
         }
-        checkSource(parent, group.oracle.reference().sequence());
+        checkSource(parent, group.oracle.reference().state().sequence());
         return parent;
     }
 
@@ -358,7 +362,7 @@ final class BackupChecks {
         group.awaitRest();
         Path own = lostFolders.resolve("recovered");
         copyFolder(random.pick(group.machines), own, /* isDamaged= */ false);
-        checkSource(own, group.oracle.reference().sequence());
+        checkSource(own, group.oracle.reference().state().sequence());
         Succession from = group.initialConfig().succession().orElseThrow();
         long chosen = new StoredGroup(
                         List.of(lostFolders), Optional.of(GroupRecord.of(from.predecessor())), Optional.empty())

@@ -20,7 +20,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.request.RequestedOperation;
@@ -163,7 +163,7 @@ final class CommerceOracle {
     }
 
     /** Follows any operation of the newest batch. Other models judge permits, approvals and quotas. */
-    void executed(ClientId sender, RequestedOperation operation, Reply reply, BatchExecutor state) {
+    void executed(ClientId sender, RequestedOperation operation, Reply reply, GroupState state) {
         if (reply.isDone()) {
             newKeys.getOrDefault(operation.payload(), () -> {}).run();
         }
@@ -196,7 +196,7 @@ final class CommerceOracle {
         }
     }
 
-    private void applyPayment(ClientId client, Object request, BatchExecutor state) {
+    private void applyPayment(ClientId client, Object request, GroupState state) {
         if (request instanceof MintAmount mint) {
             balances.mint(new MintAmount(mint.amount(), clientOf(mint.receiver())), state);
         } else if (request instanceof Money.Pay pay && balances.parties.containsKey(client)) {
@@ -212,7 +212,7 @@ final class CommerceOracle {
         }
     }
 
-    private void applyTrade(ClientId client, Object request, Reply reply, BatchExecutor state) {
+    private void applyTrade(ClientId client, Object request, Reply reply, GroupState state) {
         if (request instanceof RegisterOffer offer) {
             market.offer(client, offer);
         } else if (request instanceof WithdrawOffer offer) {
@@ -243,7 +243,7 @@ final class CommerceOracle {
         }
     }
 
-    private void decline(ModelSales.Sale sale, BatchExecutor state) {
+    private void decline(ModelSales.Sale sale, GroupState state) {
         RequestState after = state.service(MarketService.class)
                 .request(sale.id())
                 .orElseThrow()
@@ -254,7 +254,7 @@ final class CommerceOracle {
     }
 
     /** Ends a batch. No batch has both a clock reading and a step of a trade. */
-    void endBatch(List<Object> events, BatchExecutor state) {
+    void endBatch(List<Object> events, GroupState state) {
         boolean hasAdvanced = state.agreedTimeMicros() > agreedMicros.get();
         agreedMicros.set(state.agreedTimeMicros());
         market.nowMicros.set(state.agreedTimeMicros() - state.outageMicros());
@@ -295,11 +295,11 @@ final class CommerceOracle {
         return sale;
     }
 
-    private static boolean hasOverdueWork(BatchExecutor state) {
+    private static boolean hasOverdueWork(GroupState state) {
         return state.nextDueMicros() <= state.agreedTimeMicros() + 1;
     }
 
-    private void compareSales(BatchExecutor state) {
+    private void compareSales(GroupState state) {
         MarketService service = state.service(MarketService.class);
         market.sales.forEach((id, sale) -> {
             InvariantViolationException.unless(
@@ -333,7 +333,7 @@ final class CommerceOracle {
                                 new ModelSales.Quotation(shelf, offer.price(), offer.warranty(), offer.lossLeft()))));
     }
 
-    private void compareMoney(BatchExecutor state) {
+    private void compareMoney(GroupState state) {
         LedgerService ledger = state.service(LedgerService.class);
         CourtService court = state.service(CourtService.class);
         boolean isIdle = !hasOverdueWork(state);

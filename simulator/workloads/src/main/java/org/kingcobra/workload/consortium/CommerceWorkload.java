@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
@@ -74,7 +74,7 @@ public final class CommerceWorkload extends StandaloneWorkload {
     /** Shows each batch to the oracle. */
     private record JudgedGroup(SingleExecutorGroup group, CommerceOracle oracle) implements GroupUnderTest {
         @Override
-        public BatchExecutor state() {
+        public GroupState state() {
             return group.state();
         }
 

@@ -41,6 +41,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
@@ -184,11 +185,11 @@ final class ConsortiumOracle {
                 .max()
                 .orElseThrow();
         InvariantViolationException.unless(
-                reference.agreedTimeMicros() == nowMicros, AGREED_TIME, "a recovery has changed agreed time");
+                reference.state().agreedTimeMicros() == nowMicros, AGREED_TIME, "a recovery has changed agreed time");
     }
 
     void executed(String replica, DecidedBatch batch, BatchOutcome execution, Function<ByteString, Envelope> reader) {
-        if (batch.sequence() > reference.sequence()) {
+        if (batch.sequence() > reference.state().sequence()) {
             new Judging(batch).judge(batch.envelopes().stream().map(reader).toList());
         }
         BatchOutcome expected = requireNonNull(outcomes.get(batch.sequence())).execution();
@@ -215,7 +216,7 @@ final class ConsortiumOracle {
     }
 
     /** Compares a state of any batch. The first state of a recovered group follows no batch, and is checked by its use. */
-    void checkState(BatchExecutor state, InvariantId invariant, String what) {
+    void checkState(GroupState state, InvariantId invariant, String what) {
         Outcome then = outcomes.get(state.sequence());
         InvariantViolationException.unless(
                 then == null
@@ -228,7 +229,7 @@ final class ConsortiumOracle {
     }
 
     /** Compares a fast read of a state that has the newest batch. */
-    void checkRead(BatchExecutor state, ClientId reader, RequestedOperation query) {
+    void checkRead(GroupState state, ClientId reader, RequestedOperation query) {
         ModelCall call = callOf(new OperationId(new ClientInstance(reader, 0), 1), /* hasQuota= */ true);
         long stepsBefore = model.leastSteps();
         Reply expected = journal.atomically(() -> predict(query, call, /* isRead= */ true));
@@ -237,7 +238,7 @@ final class ConsortiumOracle {
     }
 
     /** A fast read through a portal must give the user's own answer, and none to another key. */
-    void checkPortalRead(BatchExecutor state, ClientId portal, Identity user, RequestedOperation query) {
+    void checkPortalRead(GroupState state, ClientId portal, Identity user, RequestedOperation query) {
         ByteString signed =
                 new UserRequest.Signer(state.configurations().groupId(), portal, user, nowMicros).query(query);
         boolean isServed = parties.serves(user.id()) && !state.isSuspended(user.id()) && !state.isSuspended(portal);
@@ -253,7 +254,7 @@ final class ConsortiumOracle {
     }
 
     /** Compares the drafts and timers that a tool lists from a state with the newest batch. */
-    void checkListing(BatchExecutor state) {
+    void checkListing(GroupState state) {
         Service service = requireNonNull(state.activeServices().get(Factoring.NAME));
         ModelIndexedMap drafts = model.book(Book.DRAFTS);
         List<StateEntry> expected = drafts.ids().stream()
@@ -288,7 +289,7 @@ final class ConsortiumOracle {
     }
 
     /** Compares whether a subscriber would get the events of a topic. */
-    void checkSubscriber(BatchExecutor state, ClientId reader, String topic) {
+    void checkSubscriber(GroupState state, ClientId reader, String topic) {
         boolean may = ModelEvents.mayRead(Requester.of(reader, parties.permits.partyOfSigner(reader)), topic, version);
         InvariantViolationException.unless(
                 state.mayRead(reader, topic) == may,
@@ -301,7 +302,12 @@ final class ConsortiumOracle {
 
     private ModelCall callOf(OperationId operation, boolean hasQuota) {
         return new ModelCall(
-                parties.requester(operation.client()), operation, reference.sequence(), nowMicros, version, hasQuota);
+                parties.requester(operation.client()),
+                operation,
+                reference.state().sequence(),
+                nowMicros,
+                version,
+                hasQuota);
     }
 
     private Reply predict(RequestedOperation operation, ModelCall call, boolean isRead) {
@@ -381,7 +387,8 @@ final class ConsortiumOracle {
     }
 
     private void checkCharge(String part, long expected) {
-        long bytes = requireNonNull(reference.storage().usage().get(part)).bytes();
+        long bytes =
+                requireNonNull(reference.state().storage().usage().get(part)).bytes();
         InvariantViolationException.unless(
                 bytes == expected, BOUNDED_RESOURCES, "%s is charged %s bytes instead of %s", part, bytes, expected);
     }
@@ -418,9 +425,9 @@ final class ConsortiumOracle {
             facts.put(
                     id,
                     new Facts(
-                            reference.agreedTimeMicros(),
-                            reference.outageMicros(),
-                            reference.configurations(),
+                            reference.state().agreedTimeMicros(),
+                            reference.state().outageMicros(),
+                            reference.state().configurations(),
                             List.copyOf(dueRuns)));
             dueRuns.clear();
         }
@@ -447,6 +454,7 @@ final class ConsortiumOracle {
                         record(envelopes.get(i), index, given.get(index));
                     }
                 } else if (reference
+                        .state()
                         .configurations()
                         .lastWith(envelopes.get(i).client())
                         .isPresent()) {
@@ -464,13 +472,15 @@ final class ConsortiumOracle {
                                 .subList(envelopes.size(), execution.leaves().size())));
                 judgeState();
             }
-            outcomes.put(execution.sequence(), new Outcome(execution, calls, reference.stateRoots(), journal.mark()));
+            outcomes.put(
+                    execution.sequence(),
+                    new Outcome(execution, calls, reference.state().stateRoots(), journal.mark()));
         }
 
         /** Returns the events of the other services. */
         private List<BatchOutcome.Answer> judgeCommerce(List<BatchOutcome.Answer> leaves) {
-            calls.forEach(
-                    call -> commerce.executed(call.operation().client(), call.request(), call.reply(), reference));
+            calls.forEach(call ->
+                    commerce.executed(call.operation().client(), call.request(), call.reply(), reference.state()));
             List<Object> own = new ArrayList<>();
             List<BatchOutcome.Answer> others = new ArrayList<>();
             for (BatchOutcome.Answer leaf : leaves) {
@@ -478,20 +488,21 @@ final class ConsortiumOracle {
                 CommerceOracle.decode(event.getTopic(), event.getPayload())
                         .ifPresentOrElse(own::add, () -> others.add(leaf));
             }
-            commerce.endBatch(own, reference);
+            commerce.endBatch(own, reference.state());
             return others;
         }
 
         private void judgeState() {
-            version = reference.services().get(0).activeVersion();
+            version = reference.state().services().get(0).activeVersion();
             if (version > 0) {
                 checkCharge(Factoring.NAME, model.storage.totalBytes());
                 checkCharge(Factoring.NAME + "/events", model.events.retainedBytes());
-                long dueMicros = requireNonNull(reference.activeServices().get(Factoring.NAME))
+                long dueMicros = requireNonNull(
+                                reference.state().activeServices().get(Factoring.NAME))
                         .nextDueMicros();
                 InvariantViolationException.unless(
                         dueMicros == model.nextDueMicros()
-                                && reference.nextDueMicros() <= (model.isBackfilling(version) ? 0 : dueMicros),
+                                && reference.state().nextDueMicros() <= (model.isBackfilling(version) ? 0 : dueMicros),
                         DEADLINES_ARE_MET,
                         "the next work is due at %s instead of %s",
                         dueMicros,

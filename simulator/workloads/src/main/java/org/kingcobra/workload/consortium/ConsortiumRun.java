@@ -239,7 +239,7 @@ final class ConsortiumRun implements AutoCloseable {
 
     private void checkConvictions() {
         Map<ClientId, String> missing = new TreeMap<>(convicted);
-        for (Conviction each : oracle.reference().faultRecord().convictions()) {
+        for (Conviction each : oracle.reference().state().faultRecord().convictions()) {
             InvariantViolationException.unless(
                     missing.remove(each.key(), each.party()) || adversary.explains(each),
                     NO_FALSE_CONVICTION,
@@ -263,7 +263,7 @@ final class ConsortiumRun implements AutoCloseable {
         tell("retention");
         HistoryChecks histories = histories();
         histories.awaitComplete();
-        long expiring = oracle.reference().sequence();
+        long expiring = oracle.reference().state().sequence();
         boolean isByAge = random.below(2) == 0;
         machine.history.setRetention(
                 isByAge
@@ -289,10 +289,12 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     private void awaitCheckpoint() throws IOException, InterruptedException {
-        long next =
-                oracle.reference().sequence() + group.initialConfig().rules().checkpointInterval();
+        long next = oracle.reference().state().sequence()
+                + group.initialConfig().rules().checkpointInterval();
         group.await(
-                "a later checkpoint", () -> oracle.reference().sequence() > next, () -> group.advanceClocks(100_000));
+                "a later checkpoint",
+                () -> oracle.reference().state().sequence() > next,
+                () -> group.advanceClocks(100_000));
         histories().awaitComplete();
     }
 
@@ -306,7 +308,7 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     private void tell(String event) {
-        story.add("after batch " + oracle.reference().sequence() + ": " + event);
+        story.add("after batch " + oracle.reference().state().sequence() + ": " + event);
     }
 
     private void trade() {

@@ -113,13 +113,13 @@ public final class ConsortiumWorkload extends StandaloneWorkload {
                     .map(thrown -> InvariantViolationException.violationOf(
                             thrown,
                             consortium.nowMicros(),
-                            consortium.oracle.reference().sequence(),
+                            consortium.oracle.reference().state().sequence(),
                             consortium.story))
                     .toList();
             return new SimReport(
                     scenario,
                     violations,
-                    consortium.oracle.reference().chainHead(),
+                    consortium.oracle.reference().state().chainHead(),
                     marks,
                     consortium.adversary.faults.counts(),
                     consortium.adversary.faults.behaviors(),

@@ -115,7 +115,8 @@ final class DecisionChecks {
 
     private void approveAllOpen(ProposalDriver proposalDriver) {
         GroupDriver group = proposalDriver.group();
-        for (Proposal open : group.oracle.parties.open(group.oracle.reference().agreedTimeMicros())) {
+        for (Proposal open :
+                group.oracle.parties.open(group.oracle.reference().state().agreedTimeMicros())) {
             group.forger.parties.stream()
                     .filter(party -> business.partyKeys.containsKey(party)
                             && open.command().request().equals(PAY.request())

@@ -137,26 +137,27 @@ final class ErasureChecks {
 
     /** An erasure must ask for its batches and its checkpoints, because an idle group makes none by itself. */
     private static void awaitEnd(GroupDriver group) {
-        BatchExecutor state = group.oracle.reference();
-        long checkpointBatches = CHECKPOINTS * state.rules().checkpointInterval();
+        BatchExecutor executor = group.oracle.reference();
+        long checkpointBatches = CHECKPOINTS * executor.state().rules().checkpointInterval();
         // A batch may have credit for the rewrite of only one range, so a larger state takes longer.
-        long ranges = state.mapUsage().stream().mapToLong(List::size).sum();
-        long deadline = state.sequence() + ranges + 2 * checkpointBatches;
+        long ranges = executor.state().mapUsage().stream().mapToLong(List::size).sum();
+        long deadline = executor.state().sequence() + ranges + 2 * checkpointBatches;
         long lastForced = 0;
         while (isErasing(group)) {
-            InvariantViolationException.unless(state.sequence() < deadline, ERASURE, "an erasure never ends");
             InvariantViolationException.unless(
-                    state.nextDueMicros() <= state.agreedTimeMicros(),
+                    executor.state().sequence() < deadline, ERASURE, "an erasure never ends");
+            InvariantViolationException.unless(
+                    executor.state().nextDueMicros() <= executor.state().agreedTimeMicros(),
                     ERASURE,
                     "an idle group would not continue its erasure");
-            lastForced = state.changedAt();
+            lastForced = executor.state().changedAt();
             group.advanceClocks(1);
         }
-        long cleaned = state.snapshot().erasedAt();
+        long cleaned = executor.snapshot().erasedAt();
         InvariantViolationException.unless(
                 cleaned < lastForced
                         && lastForced < cleaned + checkpointBatches
-                        && cleaned + checkpointBatches <= state.sequence(),
+                        && cleaned + checkpointBatches <= executor.state().sequence(),
                 ERASURE,
                 "an erasure has cleaned the state in batch %s, and forces checkpoints up to batch %s",
                 cleaned,

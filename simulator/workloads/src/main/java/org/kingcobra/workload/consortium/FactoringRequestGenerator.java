@@ -173,7 +173,7 @@ final class FactoringRequestGenerator {
     }
 
     private Remind remind() {
-        long untilMicros = oracle.reference().agreedTimeMicros() + random.below(60) * SECOND_MICROS;
+        long untilMicros = oracle.reference().state().agreedTimeMicros() + random.below(60) * SECOND_MICROS;
         FactoringApi.Timing timing = random.pick(FactoringApi.Timing.class);
         return new Remind(
                 (random.below(12) + (timing == FactoringApi.Timing.PERIODIC ? 1 : -2)) * SECOND_MICROS,

@@ -106,7 +106,7 @@ final class Forger {
     private Membership membership() {
         return Membership.first(group.config().chain(), group.keys)
                 .inHistory(group.historyId())
-                .numbered(group.oracle.reference().membership().id());
+                .numbered(group.oracle.reference().state().membership().id());
     }
 
     /** A valid certificate, which only more than f faulty replicas could make. */
@@ -248,7 +248,7 @@ final class Forger {
                     response.clearAnswers()
                             .addAnswers(TransferCodec.encode(new TransferMessage.NewestCheckpoint(Optional.of(invalid(
                                     SignedKind.CHECKPOINT,
-                                    group.oracle.reference().sequence() + 1,
+                                    group.oracle.reference().state().sequence() + 1,
                                     group.id())))));
             }
         } else if (response.getAnswersCount() > 0) {

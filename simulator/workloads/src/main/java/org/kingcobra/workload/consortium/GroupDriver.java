@@ -25,10 +25,10 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.request.Envelope;
 import org.kingcobra.bft.internal.request.EnvelopeSigner;
@@ -109,7 +109,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
 
     /** The {@code group.yaml} with all configurations so far. */
     GroupConfig config() {
-        return initialConfig.withChain(oracle.reference().configurations());
+        return initialConfig.withChain(oracle.reference().state().configurations());
     }
 
     /** A path that no file has. */
@@ -119,7 +119,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
 
     /** The newest configuration, which may not have begun yet. */
     Configuration configuration() {
-        return oracle.reference().configurations().newest();
+        return oracle.reference().state().configurations().newest();
     }
 
     int freeReplicaId() {
@@ -127,7 +127,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     }
 
     Instant agreedTime() {
-        return Instant.EPOCH.plus(oracle.reference().agreedTimeMicros(), ChronoUnit.MICROS);
+        return Instant.EPOCH.plus(oracle.reference().state().agreedTimeMicros(), ChronoUnit.MICROS);
     }
 
     Optional<ScriptedReplica> machine(int replicaId) {
@@ -197,13 +197,13 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
 
     @Override
     public boolean isSilent(String party) {
-        return silent.contains(party) && oracle.reference().sequence() >= silentAfterBatch;
+        return silent.contains(party) && oracle.reference().state().sequence() >= silentAfterBatch;
     }
 
     /** The parties fall silent as soon as any replica has executed so many further batches. They keep listening. */
     void silence(List<String> parties, int batches) {
         silent = parties;
-        silentAfterBatch = oracle.reference().sequence() + batches;
+        silentAfterBatch = oracle.reference().state().sequence() + batches;
     }
 
     /** Soon splits the replicas into two random sides for a random time. Often neither side has a quorum. */
@@ -235,12 +235,12 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
 
     /** The next envelope of a key that has none in flight. */
     Envelope sign(Identity key, List<RequestedOperation> operations) {
-        return sign(key, oracle.reference().firstFreeOperation(key.id()), operations);
+        return sign(key, oracle.reference().state().firstFreeOperation(key.id()), operations);
     }
 
     Envelope sign(Identity key, long number, List<RequestedOperation> operations) {
         return cluster.read(new EnvelopeSigner(id(), key)
-                .at(oracle.reference().agreedTimeMicros())
+                .at(oracle.reference().state().agreedTimeMicros())
                 .sign(number, number, operations));
     }
 
@@ -248,7 +248,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     void order(List<Envelope> some) {
         await(
                 "the answers to its clients",
-                () -> some.stream().allMatch(oracle.reference()::isSpent),
+                () -> some.stream().allMatch(oracle.reference().state()::isSpent),
                 () -> cluster.submit(some));
     }
 
@@ -281,7 +281,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     void advanceClocks(long micros, long periodMicros) {
         long now = micros
                 + Math.max(
-                        oracle.reference().agreedTimeMicros(),
+                        oracle.reference().state().agreedTimeMicros(),
                         TimeUnit.SECONDS.toMicros(BOOTSTRAPPED.getEpochSecond()));
         order(voters().stream()
                 .filter(machine -> (machine.isVoting() || adversary.faults.isRunning()) && !isSilent(machine.party))
@@ -310,7 +310,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
         }
         await(
                 "all replicas to converge",
-                () -> oracle.reference().nextMembership().isEmpty()
+                () -> oracle.reference().state().nextMembership().isEmpty()
                         && machines.stream().allMatch(hasLeft.or(this::isAtRest)),
                 () -> {});
         removeMachines(hasLeft);
@@ -318,7 +318,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     }
 
     private boolean isAtRest(ScriptedReplica machine) {
-        BatchExecutor state = oracle.reference();
+        GroupState state = oracle.reference().state();
         return machine.restsAt(state.sequence())
                 && state.rankToTakeOver(machine.key.id()).isEmpty()
                 && state.toEndorse(machine.key.id()).isEmpty()

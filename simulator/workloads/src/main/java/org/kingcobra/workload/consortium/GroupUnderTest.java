@@ -11,7 +11,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -20,7 +20,7 @@ import org.kingcobra.sim.internal.check.ExecutorOutput;
 /** A group as its clients use it: the simulated replicas of a consortium, or a {@link SingleExecutorGroup}. */
 interface GroupUnderTest {
     /** The state after the newest batch. The caller must not change it. */
-    BatchExecutor state();
+    GroupState state();
 
     /** The present key of each party. */
     SortedMap<String, Identity> partyKeys();

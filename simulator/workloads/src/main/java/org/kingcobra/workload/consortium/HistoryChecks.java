@@ -141,7 +141,7 @@ final class HistoryChecks {
         group.advanceClocks(1);
         awaitComplete();
         Path folder = random.pick(group.machines).history.folder();
-        long end = group.oracle.reference().sequence();
+        long end = group.oracle.reference().state().sequence();
         checkSizes(folder);
         Audit whole = replay(
                 random.below(3) == 0 ? List.of(damaged, folder) : List.of(folder),
@@ -149,16 +149,16 @@ final class HistoryChecks {
                 HistoryReplay.TO_THE_END,
                 Hotfix.NONE);
         InvariantViolationException.unless(
-                whole.executor().sequence() == end
+                whole.executor().state().sequence() == end
                         && whole.shortfall().isEmpty()
                         && whole.notes().size() == predecessors.size(),
                 TRUE_RECORDS,
                 "a complete history of %s batches is proven up to %s: %s %s",
                 end,
-                whole.executor().sequence(),
+                whole.executor().state().sequence(),
                 whole.shortfall(),
                 whole.notes());
-        group.oracle.checkListing(whole.executor());
+        group.oracle.checkListing(whole.executor().state());
         checkAttestation(random.pick(group.machines));
         requireRefused(folder, end + 1, Hotfix.NONE, "a batch after the last");
         switch (random.below(5)) {
@@ -170,6 +170,7 @@ final class HistoryChecks {
                 long last = random.pick(List.copyOf(group.oracle.outcomes().keySet()));
                 long reached = replay(List.of(folder), group.config(), last, Hotfix.NONE)
                         .executor()
+                        .state()
                         .sequence();
                 InvariantViolationException.unless(
                         reached == last, TRUE_RECORDS, "a replay up to batch %s ends with batch %s", last, reached);
@@ -216,9 +217,13 @@ final class HistoryChecks {
                     machine.history.firstBatch());
             ErasureChecks.requireClean(file);
         }
-        long end = group.oracle.reference().sequence();
+        long end = group.oracle.reference().state().sequence();
         replay(
-                prove(List.of(machine.history.folder()), group.config(), backup.sequence() + 1, end),
+                prove(
+                        List.of(machine.history.folder()),
+                        group.config(),
+                        backup.state().sequence() + 1,
+                        end),
                 Optional.of(backup),
                 Hotfix.NONE);
         prove(List.of(machine.history.folder()), group.config(), machine.history.firstBatch(), end);
@@ -275,7 +280,7 @@ final class HistoryChecks {
                 files,
                 files.resolveSibling(String.valueOf(files.getFileName())
                         .replace(group.historyId().toString(), otherId.toString())));
-        long last = group.oracle.reference().sequence();
+        long last = group.oracle.reference().state().sequence();
         replay(List.of(other, folder), group.config(), last, Hotfix.NONE);
         if (group.initialConfig().succession().isPresent()) {
             return; // The group.yaml of a recovered group can name only one history.
@@ -314,7 +319,7 @@ final class HistoryChecks {
             List<HistoryEntryProto.Builder> entries = Forger.historyEntries(read(file));
             long batches =
                     entries.stream().filter(HistoryEntryProto.Builder::hasBatch).count();
-            long proven = unqualified.orElseThrow().executor().sequence();
+            long proven = unqualified.orElseThrow().executor().state().sequence();
             InvariantViolationException.unless(
                     batches == 0
                             || !entries.get(0).hasStart()
@@ -352,7 +357,7 @@ final class HistoryChecks {
     private Audit replay(CertifiedHistory history, Optional<BatchExecutor> start, Hotfix hotfix) throws IOException {
         Iterator<ConsortiumOracle.Outcome> expected = group.oracle
                 .outcomes()
-                .tailMap(start.map(BatchExecutor::sequence).orElse(0L), false)
+                .tailMap(start.map(executor -> executor.state().sequence()).orElse(0L), false)
                 .values()
                 .iterator();
         HistoryReplay.Result result = HistoryReplay.run(

@@ -15,9 +15,9 @@ import org.kingcobra.bft.internal.storage.store.RunMap.RangeUsage;
 final class MapBounds {
     private MapBounds() {}
 
-    static void check(BatchExecutor state) {
-        int pageBytes = state.pageBytes();
-        List<List<RangeUsage>> maps = state.mapUsage();
+    static void check(BatchExecutor executor) {
+        int pageBytes = executor.state().pageBytes();
+        List<List<RangeUsage>> maps = executor.state().mapUsage();
         long heapBytes = 0;
         for (RangeUsage range : Iterables.concat(maps)) {
             InvariantViolationException.unless(
@@ -30,7 +30,7 @@ final class MapBounds {
         InvariantViolationException.unless(
                 heapBytes <= 2L * pageBytes, BOUNDED_RESOURCES, "all buffers take %s bytes after a batch", heapBytes);
         // A batch may leave merges to later ones, but only after it has written something.
-        if (state.flushedBytes() == 0) {
+        if (executor.flushedBytes() == 0) {
             maps.forEach(map ->
                     map.forEach(range -> checkMerged(range, map.size() == 1 ? 1 : pageBytes / 2, pageBytes / 32)));
         }

@@ -5,7 +5,7 @@ import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
 
 import java.util.Map;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCommands.Join;
@@ -62,16 +62,16 @@ final class ModelBalances {
         free.add(key, -amount);
     }
 
-    static boolean isRevoked(ClientId key, BatchExecutor state) {
+    static boolean isRevoked(ClientId key, GroupState state) {
         return state.requester(key).party().isEmpty();
     }
 
-    void mint(MintAmount mint, BatchExecutor state) {
+    void mint(MintAmount mint, GroupState state) {
         unless(!isRevoked(mint.receiver(), state), LedgerStatus.RECEIVER_REVOKED);
         free.add(mint.receiver(), mint.amount());
     }
 
-    void pay(ClientId payer, Money.Pay pay, BatchExecutor state) {
+    void pay(ClientId payer, Money.Pay pay, GroupState state) {
         unless(pay.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
         unless(parties.containsKey(pay.to()), LedgerStatus.PAYEE_UNKNOWN);
         unless(!isRevoked(pay.to(), state), LedgerStatus.RECEIVER_REVOKED);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.CourtStatus;
@@ -200,7 +200,7 @@ final class ModelSales {
         journal.remove(offers, shelf);
     }
 
-    void buy(RequestId id, Buy order, BatchExecutor state) {
+    void buy(RequestId id, Buy order, GroupState state) {
         unless(
                 order.terms().flatMap(OrderTerms::typeTerms).stream().allMatch(termsOf(order.type())::equals),
                 MarketStatus.TERMS_NOT_MET);
@@ -213,11 +213,11 @@ final class ModelSales {
                 List.of());
     }
 
-    private static boolean isServed(ClientId seller, BatchExecutor state) {
+    private static boolean isServed(ClientId seller, GroupState state) {
         return !ModelBalances.isRevoked(seller, state) && !state.isSuspended(seller);
     }
 
-    private Quotation named(ClientId buyer, Buy order, BatchExecutor state) {
+    private Quotation named(ClientId buyer, Buy order, GroupState state) {
         Shelf shelf = new Shelf(order.type(), order.seller().orElseThrow());
         unless(offers.containsKey(shelf), MarketStatus.NOT_OFFERED);
         Quotation quote = requireNonNull(offers.get(shelf));
@@ -238,7 +238,7 @@ final class ModelSales {
     }
 
     /** Each party gets one try, and ranks last after a setback. */
-    private Quotation route(ClientId buyer, Buy order, List<String> tried, BatchExecutor state) {
+    private Quotation route(ClientId buyer, Buy order, List<String> tried, GroupState state) {
         List<Quotation> fitting = offers.values().stream()
                 .filter(quote -> quote.shelf().type().equals(order.type())
                         && quote.price() <= order.priceMax()
@@ -311,7 +311,7 @@ final class ModelSales {
     }
 
     /** After a decline or an expiry, an order that names no seller goes to the next party if it can. A revoked buyer pays for none. */
-    void fail(Sale sale, boolean hasRoom, BatchExecutor state) {
+    void fail(Sale sale, boolean hasRoom, GroupState state) {
         end(sale);
         Assignment old = sale.assignment();
         if (old.order().seller().isEmpty()) {

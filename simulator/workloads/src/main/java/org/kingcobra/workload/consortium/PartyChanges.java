@@ -212,7 +212,7 @@ final class PartyChanges {
     void convict(String party) {
         ScriptedReplica old = group.voterOf(party);
         // Planned faults may have used up the f replacements that need no approval.
-        long replaced = group.oracle.reference().faultRecord().convictions().stream()
+        long replaced = group.oracle.reference().state().faultRecord().convictions().stream()
                 .filter(each -> each.replacedBy().isPresent())
                 .count();
         boolean isReplaceable = replicasOf(party).size() > 1
@@ -243,7 +243,7 @@ final class PartyChanges {
         }
         group.await(
                 "configuration " + number,
-                () -> group.oracle.reference().configuration().number() >= number,
+                () -> group.oracle.reference().state().configuration().number() >= number,
                 () -> {});
         SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
         effect.accept(next);
@@ -259,7 +259,9 @@ final class PartyChanges {
 
     private ScriptedReplica start(ClientId key) {
         group.await(
-                "a new member", () -> group.oracle.reference().configuration().replicaIdOf(key) >= 0, () -> {});
+                "a new member",
+                () -> group.oracle.reference().state().configuration().replicaIdOf(key) >= 0,
+                () -> {});
         for (ScriptedReplica added : group.addMachines(group.config().chain())) {
             added.start();
         }
@@ -276,7 +278,7 @@ final class PartyChanges {
         group.await(
                 "the new replica of " + successor.party + " to vote",
                 () -> successor.isVoting()
-                        && group.oracle.reference().configuration().votes(successor.replicaId),
+                        && group.oracle.reference().state().configuration().votes(successor.replicaId),
                 () -> {
                     meanwhile.run();
                     group.call(business.operator(group), new Summarize());

@@ -19,7 +19,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.authority.AuthorityCommands;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.request.Envelope;
 import org.kingcobra.bft.internal.request.NamedRequest;
@@ -99,7 +99,7 @@ final class PartyTraffic {
     RequestedOperation ofAuthority(AuthorityCommands.Command command) {
         return new RequestedOperation(
                 AuthorityCommands.TAG,
-                command.in(oracle.reference().configurations().newest().number()));
+                command.in(oracle.reference().state().configurations().newest().number()));
     }
 
     RequestedOperation permit(GroupDriver group, Identity party, Identity client) {
@@ -118,7 +118,9 @@ final class PartyTraffic {
 
     AuthorityCommands.Command changeTo(Authority next, AuthorityCommands.Command... replicas) {
         return AuthorityCommands.changeParties(
-                oracle.reference().configurations().newest().authority().orElseThrow(), next, List.of(replicas));
+                oracle.reference().state().configurations().newest().authority().orElseThrow(),
+                next,
+                List.of(replicas));
     }
 
     private String partyOf(Identity key) {
@@ -205,7 +207,7 @@ final class PartyTraffic {
     /** Honest parties approve decrees and bans. The hostile one also proposes a veto for each party. */
     private RequestedOperation govern(GroupDriver group, Identity key) {
         boolean isHostile = group.forger.parties.contains(partyOf(key));
-        List<Proposal> open = oracle.parties.open(oracle.reference().agreedTimeMicros()).stream()
+        List<Proposal> open = oracle.parties.open(oracle.reference().state().agreedTimeMicros()).stream()
                 .filter(PartyTraffic::isRoutine)
                 .sorted(Comparator.comparingInt(each -> -each.approvals().size()))
                 .limit(2)
@@ -252,10 +254,10 @@ final class PartyTraffic {
     /** A reader chooses its replica, so a read must leave no trace there. */
     private void read(GroupDriver group) {
         List<ScriptedReplica> current = group.machines.stream()
-                .filter(machine -> machine.isAt(oracle.reference().sequence()))
+                .filter(machine -> machine.isAt(oracle.reference().state().sequence()))
                 .toList();
         for (int i = 0; i < READS && !current.isEmpty(); i++) {
-            BatchExecutor state = random.pick(current).state();
+            GroupState state = random.pick(current).state();
             Identity reader = anybody();
             oracle.checkRead(
                     state,

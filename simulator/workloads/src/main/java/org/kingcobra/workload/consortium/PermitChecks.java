@@ -113,13 +113,14 @@ final class PermitChecks {
                 "the usage lists %s",
                 before);
         group.awaitRest();
-        Iterator<PartyUsage> earlier = group.oracle.reference().partyUsage().iterator();
+        Iterator<PartyUsage> earlier =
+                group.oracle.reference().state().partyUsage().iterator();
         List<Envelope> sent = keys.stream()
                 .distinct()
                 .map(key -> group.sign(key, List.of(RequestedOperation.of(new Summarize()))))
                 .toList();
         group.order(sent);
-        for (PartyUsage usage : group.oracle.reference().partyUsage()) {
+        for (PartyUsage usage : group.oracle.reference().state().partyUsage()) {
             PartyUsage old = earlier.next();
             long clients = model.of(usage.party()).stream()
                     .filter(each -> each.state() != Permit.State.DROPPED)

@@ -33,11 +33,11 @@ final class PortalRequests {
     private long lastId = 1L << 40;
 
     static int idsMax(ConsortiumOracle oracle) {
-        return oracle.reference().pageBytes() / PAGE_BYTES_PER_ID;
+        return oracle.reference().state().pageBytes() / PAGE_BYTES_PER_ID;
     }
 
     RequestedOperation sign(GroupDriver group, ClientId portal, Identity user, RequestedOperation command) {
-        long now = group.oracle.reference().agreedTimeMicros();
+        long now = group.oracle.reference().state().agreedTimeMicros();
         lastId++;
         RequestedOperation carrier = new RequestedOperation(
                 UserRequest.TAG, new UserRequest.Signer(group.id(), portal, user, now).command(lastId, command));
@@ -63,7 +63,7 @@ final class PortalRequests {
     Optional<CoreStatus> refusal(ConsortiumOracle oracle, ClientId sender, RequestedOperation carrier, long nowMicros) {
         Signed signed = of(carrier);
         ClientId user = signed.id().client();
-        if (!signed.group().equals(oracle.reference().configurations().groupId())
+        if (!signed.group().equals(oracle.reference().state().configurations().groupId())
                 || !signed.portal().equals(sender)
                 || !oracle.parties.serves(user)
                 || oracle.parties.suspends(user, carrier, 0)) {

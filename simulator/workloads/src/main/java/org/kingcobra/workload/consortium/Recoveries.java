@@ -58,7 +58,7 @@ final class Recoveries {
         HistoryChecks histories = new HistoryChecks(lost, lostHistories);
         histories.awaitComplete();
         if (random.below(6) == 0
-                && lost.oracle.reference().sequence()
+                && lost.oracle.reference().state().sequence()
                         > 2L * lost.initialConfig().rules().checkpointInterval()) {
             histories.audit();
         }
@@ -87,7 +87,7 @@ final class Recoveries {
         InvariantViolationException.unless(
                 later.isEmpty()
                         || rebuilt.recovery().sequence()
-                                == lost.oracle.reference().sequence(),
+                                == lost.oracle.reference().state().sequence(),
                 TRUE_RECORDS,
                 "a recovery loses batches that its history has");
         GroupDriver successor = found(lost, parties, rebuilt);
@@ -195,7 +195,7 @@ final class Recoveries {
                     GroupFolder.replica(requireNonNull(folders.get(machine.party)), machine.replicaId), machine.disk);
             machine.start();
         }
-        lost.oracle.recovered(config, successor.machines.get(0).state().snapshot());
+        lost.oracle.recovered(config, successor.machines.get(0).snapshot());
         return successor;
     }
 

@@ -52,7 +52,7 @@ final class RelayChecks implements ReplicaKeys {
             new RelayChecks(group, envelope).expectRefusal(LinkRelayReply.Verdict.NOT_PERMITTED);
             return;
         }
-        long tooHigh = Limits.operationMax(group.oracle.reference().sequence() + 1) + 1;
+        long tooHigh = Limits.operationMax(group.oracle.reference().state().sequence() + 1) + 1;
         new RelayChecks(group, group.sign(signer, tooHigh, List.of(operation)))
                 .expectRefusal(LinkRelayReply.Verdict.NUMBER_TOO_HIGH);
         new RelayChecks(group, envelope).expectReceipt();
@@ -98,7 +98,7 @@ final class RelayChecks implements ReplicaKeys {
                 witnesses.add(machine);
             }
         });
-        group.await("a relayed envelope", () -> group.oracle.reference().isSpent(envelope), () -> {
+        group.await("a relayed envelope", () -> group.oracle.reference().state().isSpent(envelope), () -> {
             offer();
             relayed.takeReceivers().stream()
                     .flatMap(id -> group.machine(id).stream())
@@ -123,7 +123,7 @@ final class RelayChecks implements ReplicaKeys {
                         && group.oracle.replyTo(answered.operation()).equals(Optional.of(answered.reply()))
                         && answered.historyId().equals(group.historyId())
                         && answered.agreedTimeMicros()
-                                == group.oracle.reference().agreedTimeMicros(),
+                                == group.oracle.reference().state().agreedTimeMicros(),
                 CORRECT_REPLIES,
                 "the receipt of a relayed envelope proves %s",
                 proven);
@@ -147,7 +147,7 @@ final class RelayChecks implements ReplicaKeys {
 
     @Override
     public Configuration configuration() {
-        return group.oracle.reference().configuration();
+        return group.oracle.reference().state().configuration();
     }
 
     @Override

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 
 /** The replicas of a consortium. A recovery replaces the group. */
 record ReplicatedGroupUnderTest(Supplier<GroupDriver> group, PartyTraffic business) implements GroupUnderTest {
     @Override
-    public BatchExecutor state() {
-        return group.get().oracle.reference();
+    public GroupState state() {
+        return group.get().oracle.reference().state();
     }
 
     @Override

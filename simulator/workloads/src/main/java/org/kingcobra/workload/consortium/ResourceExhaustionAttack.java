@@ -98,7 +98,7 @@ final class ResourceExhaustionAttack {
     /** One customer has a backlog of costly commands, and of reads that must wait. Another of its party still has its turn. */
     private void serveFellowBehind(Identity hostile, Identity fellow) {
         group.awaitRest();
-        long before = group.oracle.reference().sequence();
+        long before = group.oracle.reference().state().sequence();
         Optional<RequestedOperation> query =
                 Optional.of(RequestedOperation.of(new ScarceResourceService.HoldingsOf(attacker)));
         List<ReadResponse> answers = new ArrayList<>();
@@ -111,10 +111,10 @@ final class ResourceExhaustionAttack {
         });
         List<RequestedOperation> costly =
                 List.of(RequestedOperation.of(new FactoringApi.Compute(EnvelopeWork.CLIENT_STEPS_MAX / 4, 0)));
-        long first = group.oracle.reference().firstFreeOperation(hostile.id());
+        long first = group.oracle.reference().state().firstFreeOperation(hostile.id());
         List<Envelope> envelopes = new ArrayList<>();
         EnvelopeSigner signer = new EnvelopeSigner(group.id(), hostile)
-                .at(group.oracle.reference().agreedTimeMicros());
+                .at(group.oracle.reference().state().agreedTimeMicros());
         IntStream.range(0, BACKLOG)
                 .forEach(i -> envelopes.add(group.cluster.read(signer.sign(first + i, first, costly))));
         envelopes.add(group.sign(fellow, costly));
@@ -225,7 +225,7 @@ final class ResourceExhaustionAttack {
                 .map(clerk -> group.sign(clerk, operations))
                 .toList();
         uses++;
-        long before = group.oracle.reference().sequence();
+        long before = group.oracle.reference().state().sequence();
         group.order(ImmutableList.copyOf(Iterables.concat(flood, honest)));
         List<ClientId> order = group.oracle.outcomes().tailMap(before, false).values().stream()
                 .flatMap(batch -> batch.calls().stream())
@@ -282,7 +282,7 @@ final class ResourceExhaustionAttack {
         ScriptedReplica victim = group.voterOf(group.random.pick(List.copyOf(clerks.keySet())));
         Optional<RequestedOperation> query =
                 Optional.of(RequestedOperation.of(new ScarceResourceService.HoldingsOf(attacker)));
-        long next = group.oracle.reference().sequence() + 1;
+        long next = group.oracle.reference().state().sequence() + 1;
         List<ReadResponse> answers = new ArrayList<>();
         int reads = 100;
         victim.input((node, now) -> {
@@ -340,7 +340,10 @@ final class ResourceExhaustionAttack {
         decide(AuthorityCommands.suspend(attacker));
         group.awaitRest();
 
-        long first = group.oracle.reference().firstFreeOperation(keyOf(attacker).id());
+        long first = group.oracle
+                .reference()
+                .state()
+                .firstFreeOperation(keyOf(attacker).id());
         List<Envelope> further = IntStream.range(0, 50)
                 .boxed()
                 .flatMap(i ->
@@ -348,8 +351,9 @@ final class ResourceExhaustionAttack {
                 .toList();
         group.cluster.submit(further);
         group.pass(1_000_000);
-        long ordered =
-                further.stream().filter(group.oracle.reference()::isSpent).count();
+        long ordered = further.stream()
+                .filter(group.oracle.reference().state()::isSpent)
+                .count();
         InvariantViolationException.unless(
                 ordered < further.size() / 4,
                 PARTY_SHARES,
@@ -363,7 +367,7 @@ final class ResourceExhaustionAttack {
     }
 
     private long orderedBytes() {
-        return group.oracle.reference().partyUsage().stream()
+        return group.oracle.reference().state().partyUsage().stream()
                 .filter(usage -> usage.party().equals(attacker))
                 .mapToLong(PartyUsage::orderedBytes)
                 .sum();

@@ -118,7 +118,7 @@ final class SettingChecks {
                 .amount();
         InvariantViolationException.unless(
                 actual == bonus, CORRECT_REPLIES, "a setting is %s instead of %s", actual, bonus);
-        long limit = group.oracle.reference().storage().bytesMax() >> 20;
+        long limit = group.oracle.reference().state().storage().bytesMax() >> 20;
         InvariantViolationException.unless(
                 limit == storedMebibytesMax(group), CORE_RULES, "the storage limit is %s MiB", limit);
     }

@@ -15,6 +15,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Identity;
@@ -40,8 +41,8 @@ final class SingleExecutorGroup implements GroupUnderTest {
     }
 
     @Override
-    public BatchExecutor state() {
-        return harness.unwrap(BatchExecutor.class);
+    public GroupState state() {
+        return harness.unwrap(BatchExecutor.class).state();
     }
 
     @Override

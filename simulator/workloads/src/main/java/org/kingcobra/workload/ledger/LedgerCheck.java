@@ -12,6 +12,8 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.sim.check.InvariantId;
@@ -54,19 +56,22 @@ final class LedgerCheck implements Check {
             if (!hasFailed && event instanceof Executed executed) {
                 onExecuted(executed);
             } else if (!hasFailed && event instanceof RunEnded ended && reference != null) {
-                model.audit.run(new LedgerView(reference));
+                model.audit.run(new LedgerView(reference.state()));
                 ended.replicas().stream()
                         .filter(ReplicaState::hasAllPages)
                         .flatMap(replica -> replica.executor().stream())
-                        .forEach(state -> expect(
+                        .forEach(executor -> expect(
                                 "a replica's audit",
                                 List.of(),
-                                state.service(LedgerService.class).audit()));
+                                executor.state().service(LedgerService.class).audit()));
             }
         } catch (RuntimeException e) {
             hasFailed = true;
             findings.add(InvariantViolationException.violationOf(
-                    e, event.atMicros(), reference == null ? 0 : reference.sequence(), model.story()));
+                    e,
+                    event.atMicros(),
+                    reference == null ? 0 : reference.state().sequence(),
+                    model.story()));
         }
     }
 
@@ -74,25 +79,32 @@ final class LedgerCheck implements Check {
         if (reference == null) {
             EnvelopeCheck envelopes = new EnvelopeCheck(setting.genesis().groupId(), setting.signatures());
             reference = new BatchExecutor(
-                    setting.genesis(), envelopes, mounts, event.executor().rules(), setting.signatures());
+                    setting.genesis(),
+                    envelopes,
+                    mounts,
+                    ExecutorOptions.preset(event.executor().state().rules())
+                            .verifyingWith(setting.signatures())
+                            .build());
         }
         batches.putIfAbsent(event.sequence(), event.envelopes());
-        for (long next = reference.sequence() + 1; batches.containsKey(next); next++) {
+        for (long next = reference.state().sequence() + 1; batches.containsKey(next); next++) {
             BatchOutcome execution = reference.apply(
                     new DecidedBatch(next, requireNonNull(batches.get(next))),
-                    model.following(new LedgerView(reference)));
-            outcomes.put(next, outcome(execution, reference));
+                    model.following(new LedgerView(reference.state())));
+            outcomes.put(next, outcome(execution, reference.state()));
         }
         List<Object> expected = outcomes.get(event.sequence());
         InvariantViolationException.unless(
-                expected == null || expected.equals(outcome(event.execution(), event.executor())),
+                expected == null
+                        || expected.equals(
+                                outcome(event.execution(), event.executor().state())),
                 InvariantId.AGREEMENT,
                 "after batch %s, replica %s differs from the ledger that the model has checked",
                 event.sequence(),
                 event.replicaId());
     }
 
-    private static List<Object> outcome(BatchOutcome execution, BatchExecutor state) {
+    private static List<Object> outcome(BatchOutcome execution, GroupState state) {
         return List.of(execution.leaves(), state.stateRoots());
     }
 }

@@ -12,7 +12,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.Permit;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.util.DurationText;
 import org.kingcobra.bft.model.ClientId;
@@ -26,7 +26,7 @@ import org.kingcobra.mac.LedgerService;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /** The real ledger between two operations. */
-record LedgerView(BatchExecutor state) {
+record LedgerView(GroupState state) {
     <R> Answer<R> ask(Query<R> query) {
         return ExecutorOutput.read(state, query);
     }

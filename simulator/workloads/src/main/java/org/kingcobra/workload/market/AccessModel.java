@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Permit;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.market.MarketStatus;
@@ -105,9 +105,9 @@ final class AccessModel {
     }
 
     /** Checks that exactly the holders of a right can read the events of a topic. */
-    void compare(Right right, String topic, List<ClientId> readers, BatchExecutor executor) {
+    void compare(Right right, String topic, List<ClientId> readers, GroupState state) {
         for (ClientId reader : readers) {
-            if (exists && executor.permits(reader) && executor.mayRead(reader, topic) != has(right, reader)) {
+            if (exists && state.permits(reader) && state.mayRead(reader, topic) != has(right, reader)) {
                 wrong.add("the access of " + reader + " to the events " + topic + " differs from its right " + right);
             }
         }

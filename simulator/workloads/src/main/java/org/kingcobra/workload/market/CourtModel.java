@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.math.Cusum;
 import org.kingcobra.bft.math.Rational;
@@ -369,20 +369,20 @@ final class CourtModel {
     }
 
     /** Compares a replica's court with the model. Both have seen the same batches. */
-    void compare(BatchExecutor executor) {
-        CourtService court = executor.service(CourtService.class);
-        long held = MarketInvariants.definedAsset(executor)
-                .map(asset -> executor.service(LedgerService.class)
+    void compare(GroupState state) {
+        CourtService court = state.service(CourtService.class);
+        long held = MarketInvariants.definedAsset(state)
+                .map(asset -> state.service(LedgerService.class)
                         .balance(Money.account(Court.TAG), asset)
                         .value())
                 .orElse(0L);
         if (held != court.liabilities()) {
             broken("the court's account holds " + held + ", and the court owes " + court.liabilities());
         }
-        openCases.forEach(number -> checkDeadline(number, executor));
-        trails.checkVerdicts(executor);
+        openCases.forEach(number -> checkDeadline(number, state));
+        trails.checkVerdicts(state);
         undelivered.values().stream()
-                .filter(verdict -> micros(verdict.at()) < executor.agreedTimeMicros())
+                .filter(verdict -> micros(verdict.at()) < state.agreedTimeMicros())
                 .forEach(verdict -> broken("verdict " + verdict.number() + " has not reached its service"));
         newReplies.clear();
         ListMultimap<ClientId, Trade> waiting = ArrayListMultimap.create();
@@ -404,15 +404,15 @@ final class CourtModel {
     }
 
     /** Each phase ends in time, and begins once for each panel. A case may wait only once the whole roll has seats. */
-    private void checkDeadline(long number, BatchExecutor executor) {
+    private void checkDeadline(long number, GroupState state) {
         LookUpCase query = new LookUpCase(number);
-        Optional<CourtCase> found = ExecutorOutput.read(executor, query).value();
+        Optional<CourtCase> found = ExecutorOutput.read(state, query).value();
         if (found.isEmpty()) {
             broken("case " + number + " is gone without a verdict");
             return;
         }
         CourtCase open = found.get();
-        trails.saw(open, executor);
+        trails.saw(open, state);
         if (open.phase() == CourtCase.Phase.WAITING) {
             if (open.panel().seats() < open.panel().rollSize()) {
                 broken("case " + number + " waits, and its panel is not drawn anew: " + open.panel());
@@ -424,7 +424,7 @@ final class CourtModel {
                 new CaseStep(number, open.panels().size(), open.phase()),
                 step -> running.after(Math.min(
                         TimeUnit.MICROSECONDS.convert(open.responseTime()),
-                        micros(open.deadline()) - executor.agreedTimeMicros())));
+                        micros(open.deadline()) - state.agreedTimeMicros())));
         if (running.hasPassed(endMicros) || open.panels().size() > 2) {
             broken("case " + number + " is still in the phase " + open.phase() + " after the running time "
                     + endMicros);

@@ -19,8 +19,8 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.ListCases;
@@ -129,14 +129,14 @@ final class MarketInvariants implements Check {
         checked = event.sequence();
         event.execution().leaves().forEach(leaf -> privacy(event, leaf));
         if (order.lastSequence() == checked) {
-            known.model().running.endBatch(event.executor().outageMicros());
+            known.model().running.endBatch(event.executor().state().outageMicros());
             money(event);
             slips(event);
             rounds(event);
             convictions(event);
             customers(event);
-            known.model().compareMessages(known.clients(), event.executor());
-            known.model().court.compare(event.executor());
+            known.model().compareMessages(known.clients(), event.executor().state());
+            known.model().court.compare(event.executor().state());
         } else {
             known.model().takeSettled(); // the deal ended long ago, so others may hold the coins by now
             known.model().cheats.takeProven();
@@ -154,8 +154,8 @@ final class MarketInvariants implements Check {
     private void privacy(Executed event, BatchOutcome.Answer leaf) {
         String topic = leaf.topic().orElse("");
         for (Query<?> query : privateQueries(leaf)) {
-            Reply reply = event.executor().read(OUTSIDER, NamedRequest.TAG, NamedRequest.payloadOf(query));
-            if (event.executor().mayRead(OUTSIDER, topic)
+            Reply reply = event.executor().state().read(OUTSIDER, NamedRequest.TAG, NamedRequest.payloadOf(query));
+            if (event.executor().state().mayRead(OUTSIDER, topic)
                     || NamedRequest.answer(query, reply)
                             .value()
                             .filter(found -> !found.equals(List.of()))
@@ -167,7 +167,7 @@ final class MarketInvariants implements Check {
 
     /** An event without a guard, a query without a reader and another's channel are open to all but customers. */
     private void customers(Executed event) {
-        BatchExecutor state = event.executor();
+        GroupState state = event.executor().state();
         for (ClientId client : Iterables.filter(known.clients(), state::permits)) {
             Reply listed =
                     state.read(client, NamedRequest.TAG, NamedRequest.payloadOf(new ListChannels(Optional.empty())));
@@ -213,10 +213,10 @@ final class MarketInvariants implements Check {
     }
 
     private void money(Executed event) {
-        LedgerService ledger = event.executor().service(LedgerService.class);
+        LedgerService ledger = event.executor().state().service(LedgerService.class);
         List<Hop> hops = newHops(ledger);
         known.model().court.saw(hops);
-        String asset = event.executor().service(MarketService.class).asset();
+        String asset = event.executor().state().service(MarketService.class).asset();
         hops.stream()
                 .map(Hop::payment)
                 .filter(payment -> !payment.asset().equals(asset) && payment.kind() != Payment.Kind.MINTED)
@@ -240,8 +240,8 @@ final class MarketInvariants implements Check {
                 + known.model().court.escrowedForClaims();
         long ofTrades = known.model()
                 .routing
-                .escrowed(known.model().running, event.executor().service(CourtService.class));
-        long escrowed = definedAsset(event.executor())
+                .escrowed(known.model().running, event.executor().state().service(CourtService.class));
+        long escrowed = definedAsset(event.executor().state())
                 .map(name -> ledger.supply(name).escrowed())
                 .orElse(0L);
         if (escrowed != promised + ofTrades) {
@@ -254,17 +254,20 @@ final class MarketInvariants implements Check {
     }
 
     /** The asset of market and court, once the first client has defined it. */
-    static Optional<String> definedAsset(BatchExecutor executor) {
+    static Optional<String> definedAsset(GroupState state) {
         return MoneyTrailModel.read(
-                        new LookUpAsset(executor.service(MarketService.class).asset()), OUTSIDER, executor)
+                        new LookUpAsset(state.service(MarketService.class).asset()), OUTSIDER, state)
                 .map(Asset::name);
     }
 
     private void slips(Executed event) {
-        String asset = event.executor().service(MarketService.class).asset();
+        String asset = event.executor().state().service(MarketService.class).asset();
         for (PaymentSlip slip : known.model().takeUnpaid()) {
             ClientId payer = slip.signer().asId();
-            if (MoneyTrailModel.read(new HoldingsOf(payer).in(asset), payer, event.executor())
+            if (MoneyTrailModel.read(
+                            new HoldingsOf(payer).in(asset),
+                            payer,
+                            event.executor().state())
                     .orElse(List.of())
                     .stream()
                     .anyMatch(coin -> coin.to(slip.receiver()).equals(slip.spend()))) {

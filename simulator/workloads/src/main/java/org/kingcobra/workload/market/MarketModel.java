@@ -18,7 +18,7 @@ import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.Court;
@@ -155,9 +155,9 @@ final class MarketModel implements Model {
     }
 
     /** Compares the queue and the topic with the state after the model's last batch. */
-    void compareMessages(List<ClientId> readers, BatchExecutor executor) {
-        queue.compare(readers, executor);
-        topic.compare(readers, executor);
+    void compareMessages(List<ClientId> readers, GroupState state) {
+        queue.compare(readers, state);
+        topic.compare(readers, state);
     }
 
     /** The wrong answers and events of the queue and the topic since the last call. */

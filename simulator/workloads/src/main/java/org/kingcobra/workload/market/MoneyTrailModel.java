@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCase;
@@ -67,21 +67,21 @@ final class MoneyTrailModel {
     }
 
     /** Checks a case once in each phase, because a check reads it for each arbiter. */
-    void saw(CourtCase open, BatchExecutor executor) {
+    void saw(CourtCase open, GroupState state) {
         if (phases.put(open.number(), open.phase()) != open.phase()) {
-            check(open.number(), executor);
+            check(open.number(), state);
         }
     }
 
-    void checkVerdicts(BatchExecutor executor) {
-        newlyDecided.forEach(number -> check(number, executor));
+    void checkVerdicts(GroupState state) {
+        newlyDecided.forEach(number -> check(number, state));
         newlyDecided.forEach(firstSeen::remove);
         newlyDecided.forEach(phases::remove);
         newlyDecided.clear();
     }
 
-    private void check(long number, BatchExecutor executor) {
-        Optional<Hearing> found = hearing(number, ClientId.AUTHORITY, executor);
+    private void check(long number, GroupState state) {
+        Optional<Hearing> found = hearing(number, ClientId.AUTHORITY, state);
         if (found.isEmpty()) {
             return;
         }
@@ -91,7 +91,7 @@ final class MoneyTrailModel {
                         .filter(money -> money.payer().equals(matter.claimant())
                                 && money.payee().equals(matter.accused())
                                 && money.asset()
-                                        .equals(executor.service(MarketService.class)
+                                        .equals(state.service(MarketService.class)
                                                 .asset()))
                         .isPresent());
         if (shown.isEmpty()) {
@@ -99,24 +99,24 @@ final class MoneyTrailModel {
             return;
         }
         if (firstSeen.putIfAbsent(number, shown.get()) == null) {
-            checkHops(number, shown.get(), matter.claimant(), executor.service(LedgerService.class));
+            checkHops(number, shown.get(), matter.claimant(), state.service(LedgerService.class));
         }
         MoneyTrail whole = firstSeen.get(number);
         if (!whole.equals(shown.get())) {
             wrong.accept("the trail of case " + number + " has changed from " + whole + " to " + shown.get());
         }
-        checkViews(number, found.get(), whole, executor);
+        checkViews(number, found.get(), whole, state);
     }
 
-    private void checkViews(long number, Hearing hearing, MoneyTrail whole, BatchExecutor executor) {
+    private void checkViews(long number, Hearing hearing, MoneyTrail whole, GroupState state) {
         Matter matter = hearing.matter;
         Map<ClientId, MoneyTrail> views = new TreeMap<>(Map.of(matter.claimant(), whole));
-        boolean seesPayer = read(new BalancesOf(List.of(matter.claimant())), matter.accused(), executor)
+        boolean seesPayer = read(new BalancesOf(List.of(matter.claimant())), matter.accused(), state)
                 .isPresent();
         views.put(matter.accused(), seesPayer ? whole : withheld(whole));
         hearing.panels.forEach(panel -> panel.ballots().forEach(ballot -> views.put(ballot.arbiter(), whole)));
         views.forEach((reader, expected) -> {
-            Optional<MoneyTrail> seen = hearing(number, reader, executor).flatMap(view -> view.matter.money());
+            Optional<MoneyTrail> seen = hearing(number, reader, state).flatMap(view -> view.matter.money());
             if (!seen.equals(Optional.of(expected))) {
                 wrong.accept("case " + number + " shows " + reader + " " + seen + " instead of " + expected);
             }
@@ -162,16 +162,16 @@ final class MoneyTrailModel {
         return new MoneyTrail(trail.disputed(), Optional.empty(), List.of(), Optional.empty(), End.PRIVATE);
     }
 
-    private static Optional<Hearing> hearing(long number, ClientId reader, BatchExecutor executor) {
-        return read(new LookUpCase(number), reader, executor)
+    private static Optional<Hearing> hearing(long number, ClientId reader, GroupState state) {
+        return read(new LookUpCase(number), reader, state)
                 .map(open -> new Hearing(open.matter(), open.panels()))
-                .or(() -> read(new LookUpVerdict(number), reader, executor)
+                .or(() -> read(new LookUpVerdict(number), reader, state)
                         .map(verdict -> (Verdict.Decision) verdict.ground())
                         .map(decision -> new Hearing(decision.matter(), decision.panels())));
     }
 
-    static <R> Optional<R> read(Query<R> query, ClientId reader, BatchExecutor executor) {
-        return NamedRequest.answer(query, executor.read(reader, NamedRequest.TAG, NamedRequest.payloadOf(query)))
+    static <R> Optional<R> read(Query<R> query, ClientId reader, GroupState state) {
+        return NamedRequest.answer(query, state.read(reader, NamedRequest.TAG, NamedRequest.payloadOf(query)))
                 .value();
     }
 }

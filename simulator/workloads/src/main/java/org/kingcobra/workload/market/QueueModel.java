@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.market.MarketCommands.Acknowledge;
@@ -317,16 +317,16 @@ final class QueueModel {
     }
 
     /** Checks that the queue has each item once, and that only the staff reads the dead letters. */
-    void compare(List<ClientId> readers, BatchExecutor executor) {
-        access.compare(Right.CLAIM, NamedRequest.topic(ItemsReady.class, QueueActivity.QUEUE), readers, executor);
+    void compare(List<ClientId> readers, GroupState state) {
+        access.compare(Right.CLAIM, NamedRequest.topic(ItemsReady.class, QueueActivity.QUEUE), readers, state);
         access.owner()
-                .flatMap(owner -> MoneyTrailModel.read(new LookUpQueue(QueueActivity.QUEUE), owner, executor))
+                .flatMap(owner -> MoneyTrailModel.read(new LookUpQueue(QueueActivity.QUEUE), owner, state))
                 .filter(backlog -> backlog.depth() + backlog.deadLetters() != items.size()
                         || backlog.depth() < depthMin()
                         || backlog.depth() > depthMax())
                 .ifPresent(backlog -> wrong.add(backlog + " should count " + items.values()));
         for (ClientId reader : readers) {
-            for (QueueItem letter : MoneyTrailModel.read(new ListDeadLetters(QueueActivity.QUEUE, 0), reader, executor)
+            for (QueueItem letter : MoneyTrailModel.read(new ListDeadLetters(QueueActivity.QUEUE, 0), reader, state)
                     .orElse(List.of())) {
                 Item item = items.get(letter.number());
                 if (!access.isInsider(reader)

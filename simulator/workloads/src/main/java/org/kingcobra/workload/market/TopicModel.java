@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.market.MarketCommands.CreateTopic;
@@ -154,15 +154,15 @@ final class TopicModel {
     }
 
     /** Checks who can read the events, and where each subscriber would go on. */
-    void compare(List<ClientId> readers, BatchExecutor executor) {
+    void compare(List<ClientId> readers, GroupState state) {
         String name = QueueActivity.TOPIC;
-        access.compare(Right.SUBSCRIBE, NamedRequest.topic(TopicMessage.class, name), readers, executor);
+        access.compare(Right.SUBSCRIBE, NamedRequest.topic(TopicMessage.class, name), readers, state);
         access.compare(
                 Right.SUBSCRIBE,
                 NamedRequest.topic(TypedMessage.class, TypedMessage.subject(name, "alarm")),
                 readers,
-                executor);
-        positions.forEach((reader, expected) -> MoneyTrailModel.read(new LookUpPosition(name), reader, executor)
+                state);
+        positions.forEach((reader, expected) -> MoneyTrailModel.read(new LookUpPosition(name), reader, state)
                 .filter(position -> !position.equals(expected))
                 .ifPresent(position ->
                         wrong.add(reader + " would go on at message " + position + " instead of " + expected)));

@@ -51,7 +51,8 @@ class LedgerModelTest {
     private final LedgerSetup setup = new LedgerSetup(
             ServiceHarness.groupId(), LedgerConfiguration.defaults(ALICE.id(), 1_000), LedgerSetup.AMPLE_BYTES, 1);
     private final ServiceHarness harness = ServiceHarness.with(setup.mounts().toArray(Mount[]::new));
-    private final LedgerView ledger = new LedgerView(harness.unwrap(BatchExecutor.class));
+    private final LedgerView ledger =
+            new LedgerView(harness.unwrap(BatchExecutor.class).state());
     private final LedgerModel model = new LedgerModel(setup);
 
     @BeforeEach

@@ -21,6 +21,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.request.CoreRequests;
@@ -79,13 +80,10 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         long heapBytes = Runtime.getRuntime().maxMemory() / n; // All replicas share the heap.
         this.watchdog = new HandlerWatchdog(
                 "replica " + replicaId, HandlerWatchdog.Limit.configured(1), HandlerWatchdog.Owner.PATIENT);
-        this.executor = new BatchExecutor(
-                        genesis,
-                        this::checkOrdered,
-                        mounts,
-                        ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes, /* isOnDisk= */ false))
-                .withoutBreakers()
-                .observedBy(watchdog);
+        ExecutionLimits rules = ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes, /* isOnDisk= */ false);
+        ExecutorOptions options =
+                ExecutorOptions.preset(rules).withoutBreakers().build();
+        this.executor = new BatchExecutor(genesis, this::checkOrdered, mounts, options).observedBy(watchdog);
         executor.openMachines();
         watchdog.start(() -> {});
         this.verified = CacheBuilder.newBuilder()
@@ -150,7 +148,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         synchronized (executor) {
             BatchOutcome execution = executor.apply(batch);
             failures.warn(executor.takeRefusals(), System.nanoTime());
-            time = StateTime.of(executor);
+            time = StateTime.of(executor.state());
             return execution;
         }
     }
@@ -163,7 +161,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         executedSequence = execution.sequence();
         if (isRunning()) {
             synchronized (executor) {
-                replies.send(batch, execution, executor);
+                replies.send(batch, execution, executor.state());
             }
         }
     }

@@ -71,17 +71,18 @@ final class DecisionReplay {
         this.executor = start.executor();
         this.sources = sources;
         lastSource = start.source();
-        results.put(executor.sequence(), new Result(executor.chainHead(), 0));
+        results.put(executor.state().sequence(), new Result(executor.state().chainHead(), 0));
     }
 
     /** Makes one pass, and returns whether it has executed a batch. The next pass may know the keys of a newer configuration. */
     boolean advance() throws MalformedStateException {
         int before = done.size();
-        long configuration = executor.configuration().number();
+        long configuration = executor.state().configuration().number();
         for (StoredHistory source : sources) {
             for (Ruling.Signed signed : source.rulings()) {
                 if (signed.ruling().configuration() == configuration) {
-                    rulings.addIfNews(signed, start.historyId(), executor.configurations());
+                    rulings.addIfNews(
+                            signed, start.historyId(), executor.state().configurations());
                 }
             }
         }
@@ -89,12 +90,13 @@ final class DecisionReplay {
             throw new MalformedStateException(platform.reason()); // Restoring the state has run the services too.
         }
         try {
-            for (Decision next : certified().tailMap(executor.sequence(), false).values()) {
+            for (Decision next :
+                    certified().tailMap(executor.state().sequence(), false).values()) {
                 Message.Decided decided = next.read().get();
-                if (decided.certificate().sequence() != executor.sequence() + 1
-                        || next.membership() != executor.membership().id()
-                        || executor.configuration().number() != configuration
-                        || executor.sequence() >= lastBatch
+                if (decided.certificate().sequence() != executor.state().sequence() + 1
+                        || next.membership() != executor.state().membership().id()
+                        || executor.state().configuration().number() != configuration
+                        || executor.state().sequence() >= lastBatch
                         || !allowsNextBatch()) {
                     break;
                 }
@@ -109,7 +111,7 @@ final class DecisionReplay {
     /** A change of a release ends the replay with a warning, because no source may hold the checkpoint after it. */
     private boolean allowsNextBatch() throws MalformedStateException {
         if (platform.allowsNextBatch(executor)
-                && otherWriter().stream().allMatch(release -> platform.allowsRelease(release, executor))) {
+                && otherWriter().stream().allMatch(release -> platform.allowsRelease(release, executor.state()))) {
             return true;
         } else if (!platform.isAtChange()) {
             throw new MalformedStateException(platform.reason()
@@ -143,7 +145,8 @@ final class DecisionReplay {
     }
 
     private boolean hasAnsweredNext(StoredHistory source) {
-        return source.heads().stream().anyMatch(note -> note.getSequence() > executor.sequence());
+        return source.heads().stream()
+                .anyMatch(note -> note.getSequence() > executor.state().sequence());
     }
 
     /** Whether a change of a release has kept it from executing a certified batch. */
@@ -154,8 +157,10 @@ final class DecisionReplay {
     /** The certified decisions in the window. Those of retired configurations do not count, because their keys may have leaked. */
     private NavigableMap<Long, Decision> certified() throws MalformedStateException {
         Range<Long> window = Range.openClosed(
-                executor.sequence() - (done.isEmpty() ? WINDOW_BATCHES : 0), executor.sequence() + WINDOW_BATCHES);
-        long configuration = Membership.configurationOf(executor.membership().id());
+                executor.state().sequence() - (done.isEmpty() ? WINDOW_BATCHES : 0),
+                executor.state().sequence() + WINDOW_BATCHES);
+        long configuration =
+                Membership.configurationOf(executor.state().membership().id());
         NavigableMap<Long, Decision> found = new TreeMap<>();
         for (StoredHistory source : sources) {
             for (StoredHistory.Decision each : source.decisions()) {
@@ -166,7 +171,8 @@ final class DecisionReplay {
                 if (window.contains(signed.sequence())
                         && Membership.configurationOf(membership) >= configuration
                         && (known == null || differs || membership > known.membership())
-                        && isCertified(signed, SignedKind.ACCEPT, executor.configurations(), source.historyId())) {
+                        && isCertified(
+                                signed, SignedKind.ACCEPT, executor.state().configurations(), source.historyId())) {
                     if (known != null && differs) {
                         throw StoredGroup.fork(known.source(), source.source(), signed.sequence());
                     }
@@ -178,10 +184,10 @@ final class DecisionReplay {
     }
 
     private void execute(Decision next, Batch batch) {
-        Digest before = executor.chainHead();
-        long sequence = executor.sequence() + 1;
+        Digest before = executor.state().chainHead();
+        long sequence = executor.state().sequence() + 1;
         List<Breaker> breakers =
-                rulings.breakersOf(sequence, executor.configuration().number());
+                rulings.breakersOf(sequence, executor.state().configuration().number());
         BatchOutcome result = executor.apply(new DecidedBatch(sequence, batch.envelopes(), batch.digests(), breakers));
         done.add(new Replayed(
                 next.read(), before, result.tree().root(), result.tree().leafCount(), breakers));

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.archive.backup;
 
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.governance.Platform;
 import org.kingcobra.bft.internal.storage.Release;
 
@@ -18,12 +19,12 @@ public final class ReplayCheck {
 
     /** Whether this process may execute the next batch. Call it before every batch. */
     public boolean allowsNextBatch(BatchExecutor executor) {
-        return allows(executor.nextPlatform(), executor.sequence());
+        return allows(executor.nextPlatform(), executor.state().sequence());
     }
 
     /** As {@link #allowsNextBatch}, where not the state but another source knows the release of KingCobra that has run next. */
-    public boolean allowsRelease(long release, BatchExecutor executor) {
-        return allows(new Platform(release, 0), executor.sequence());
+    public boolean allowsRelease(long release, GroupState state) {
+        return allows(new Platform(release, 0), state.sequence());
     }
 
     private boolean allows(Platform next, long after) {

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
 import org.kingcobra.bft.internal.execution.HandlerObserver;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -293,7 +294,7 @@ public final class StoredGroup {
         DecisionReplay replay = new DecisionReplay(start, sources, lastBatch);
         try {
             while (replay.advance()) {
-                requireKnownChain(start.group(), start.executor().configurations());
+                requireKnownChain(start.group(), start.executor().state().configurations());
             }
         } finally {
             start.executor().parkMachines();
@@ -301,8 +302,8 @@ public final class StoredGroup {
         Restored state = requireState(replay.state());
         state.executor().observedBy(HandlerObserver.NONE);
         for (StoredHistory each : sources) {
-            if (each.voted() > state.executor().sequence()
-                    && state.executor().sequence() < lastBatch
+            if (each.voted() > state.executor().state().sequence()
+                    && state.executor().state().sequence() < lastBatch
                     && !replay.hasStoppedAtChange()
                     && !wasHalted
                     && !isHalted(state.executor())) {
@@ -324,7 +325,7 @@ public final class StoredGroup {
     /** A replica that stops for a switch has voted for the next few batches, but it has not answered them. */
     private boolean isHalted(BatchExecutor executor) {
         return (executor.awaitsMigration() || executor.nextPlatform().release() != Release.NUMBER)
-                && sourcesThatAnswered(executor.sequence() + 1).isEmpty();
+                && sourcesThatAnswered(executor.state().sequence() + 1).isEmpty();
     }
 
     /** The sources whose unsigned notes say that a replica has answered this batch or a later one. */
@@ -374,7 +375,7 @@ public final class StoredGroup {
     }
 
     private Restored requireState(Restored state) throws MalformedStateException {
-        if (state.executor().sequence() == 0 && !problems.isEmpty()) {
+        if (state.executor().state().sequence() == 0 && !problems.isEmpty()) {
             throw new MalformedStateException(nothingUsable());
         }
         return state;
@@ -440,7 +441,7 @@ public final class StoredGroup {
             } else {
                 state.executor().restoreSome(image);
             }
-            requireKnownChain(state.group(), state.executor().configurations());
+            requireKnownChain(state.group(), state.executor().state().configurations());
             isLoaded = true;
         } finally {
             if (!isLoaded) {
@@ -474,15 +475,11 @@ public final class StoredGroup {
     /** An executor at a group's genesis, for a reader. Its pages go to a temporary file. */
     public static BatchExecutor newExecutor(
             GroupRecord group, Digest historyId, Envelope.EnvelopeReader envelopes, List<Mount> mounts) {
-        BatchExecutor executor = BatchExecutor.upgradable(
-                        group.genesis(),
-                        envelopes,
-                        mounts,
-                        GroupRecord.executionLimits(group.rules()),
-                        Ed25519.fastest())
+        ExecutorOptions.Builder options = ExecutorOptions.upgradable(GroupRecord.executionLimits(group.rules()))
                 .inHistory(historyId)
                 .startingAt(group.startIn(historyId))
                 .onJava(Runtime.version().feature(), /* isShared= */ true);
+        BatchExecutor executor = new BatchExecutor(group.genesis(), envelopes, mounts, options.build());
         executor.keepPagesIn(new FilePage.Scratch());
         return executor;
     }

@@ -9,6 +9,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -40,7 +41,7 @@ public final class Successor {
     /** Equal arguments give equal states, so each party can compute and sign the first checkpoint alone. */
     public Successor(BatchExecutor old, GroupRecord group, long clockMicros) {
         this.group = group;
-        long sequence = firstSequence(old.sequence(), group.rules());
+        long sequence = firstSequence(old.state().sequence(), group.rules());
         state = old.handOver(group.genesis(), GroupRecord.executionLimits(group.rules()), sequence, clockMicros);
         digest = StoredGroup.digestOf(state.summary(), state.pages());
         signers = Membership.first(group.chain(), Ed25519.fastest());
@@ -72,7 +73,7 @@ public final class Successor {
     }
 
     /** The digest by which a succession names the old state. The chain head covers only commands and answers. */
-    public static Digest stateOf(BatchExecutor old) {
+    public static Digest stateOf(GroupState old) {
         Digest.Hasher hasher = Digest.hasher();
         old.stateRoots()
                 .forEach((name, root) ->

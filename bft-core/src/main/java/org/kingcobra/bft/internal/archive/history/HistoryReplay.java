@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.archive.history.BatchRangeIndex.Piece;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.breaker.Ruling;
@@ -67,7 +68,7 @@ public final class HistoryReplay {
     /** Follows a replay. One thread at a time calls it. */
     public interface Listener {
         /** An operation has run, and its batch is not verified yet. The listener may read the state, but not change it. */
-        default void operationExecuted(BatchExecutor state, List<ServiceEffect> effects) {}
+        default void operationExecuted(GroupState state, List<ServiceEffect> effects) {}
 
         /** A batch has given the recorded answers. */
         default void executed(BatchOutcome batch, List<Call> calls, long agreedTimeMicros) {}
@@ -172,20 +173,22 @@ public final class HistoryReplay {
      * @throws HistoryException if the folders hold no signed checkpoint of that state
      */
     public static void save(Result end, List<Path> folders, List<Mount> mounts, Path file) throws IOException {
-        BatchExecutor state = end.executor();
-        GroupRecord group = GroupRecord.of(end.group()).with(state.configurations(), GroupRecord.servicesOf(mounts));
-        BackupFile.Contents contents = signedState(state, folders, end.group());
+        BatchExecutor executor = end.executor();
+        GroupRecord group =
+                GroupRecord.of(end.group()).with(executor.state().configurations(), GroupRecord.servicesOf(mounts));
+        BackupFile.Contents contents = signedState(executor, folders, end.group());
         Digest historyId = end.group().historyId().orElseThrow();
-        BackupFile.write(file, group, new StoredGroup.Restored(state, file, group, historyId, contents), contents);
+        BackupFile.write(file, group, new StoredGroup.Restored(executor, file, group, historyId, contents), contents);
     }
 
-    private static BackupFile.Contents signedState(BatchExecutor state, List<Path> folders, GroupConfig group)
+    private static BackupFile.Contents signedState(BatchExecutor executor, List<Path> folders, GroupConfig group)
             throws IOException {
-        StateImage image = state.snapshot();
-        Certificate signed = new HistoryProof(folders, group, state.sequence(), new Listener() {})
+        StateImage image = executor.snapshot();
+        Certificate signed = new HistoryProof(folders, group, executor.state().sequence(), new Listener() {})
                 .checkpointOf(StoredGroup.digestOf(image.summary(), image.pages()))
-                .orElseThrow(() -> new HistoryException(
-                        "the history holds no signed checkpoint of the state after batch " + state.sequence()
+                .orElseThrow(
+                        () -> new HistoryException("the history holds no signed checkpoint of the state after batch "
+                                + executor.state().sequence()
                                 + ": add the history folder of a replica that has stopped at that batch"));
         return new BackupFile.Contents(Optional.of(new RecoveryResult.Snapshot(signed, image)), List.of(), List.of());
     }
@@ -199,36 +202,40 @@ public final class HistoryReplay {
             StoredGroup.Restored old, List<Path> folders, GroupConfig group, Consumer<String> warnings)
             throws IOException {
         Listener nobody = new Listener() {};
-        BatchExecutor state = old.executor();
-        CertifiedHistory later = CertifiedHistory.prove(folders, group, state.sequence() + 1, TO_THE_END, nobody);
+        BatchExecutor executor = old.executor();
+        CertifiedHistory later =
+                CertifiedHistory.prove(folders, group, executor.state().sequence() + 1, TO_THE_END, nobody);
         later.shortfall().ifPresent(reason -> warnings.accept("The history may be longer: " + reason + "."));
         Optional<RecoveryResult.Snapshot> snapshot = old.contents().snapshot();
         List<Message.Decided> decisions = new ArrayList<>(old.contents().decisions());
         List<HeadProto> heads = new ArrayList<>(old.contents().heads());
-        if (later.signedAnswersUntil() > state.sequence()) {
+        if (later.signedAnswersUntil() > executor.state().sequence()) {
             Certificate signed = later.newest().checkpoint().orElseThrow().certificate();
             try {
                 runOnGroupsPlatform(
-                        later.between(state.sequence() + 1, signed.sequence()), Optional.of(state), List.of(), nobody);
+                        later.between(executor.state().sequence() + 1, signed.sequence()),
+                        Optional.of(executor),
+                        List.of(),
+                        nobody);
             } catch (OtherPlatformException e) {
                 if (!e.refusal().isAtChange()) {
                     throw e;
                 }
-                BackupFile.Contents untilChange = signedState(state, folders, group);
+                BackupFile.Contents untilChange = signedState(executor, folders, group);
                 warnings.accept("The history is longer than this backup, because " + e.getMessage()
                         + ". For the rest, repeat this command with "
                         + e.refusal().needed()
                         + ", and with this backup as --from.");
                 return untilChange;
             }
-            StateImage image = state.snapshot();
+            StateImage image = executor.snapshot();
             snapshot = Optional.of(new RecoveryResult.Snapshot(signed, image));
             decisions.clear();
             if (!StoredGroup.digestOf(image.summary(), image.pages()).equals(signed.digest())) {
                 throw new DiffersException("the given services do not reach the signed state" + USE_THE_RELEASE);
             }
         }
-        CertifiedHistory rest = later.between(state.sequence() + 1, TO_THE_END);
+        CertifiedHistory rest = later.between(executor.state().sequence() + 1, TO_THE_END);
         List<Ruling.Signed> rulings = old.contents().rulings();
         for (Piece<Path> piece : rest.piecesOf(rest.newest())) {
             for (BatchRange.Step step : rest.read(piece).steps()) {
@@ -316,11 +323,11 @@ public final class HistoryReplay {
     private BatchExecutor recovered(BatchExecutor old, GroupConfig group)
             throws HistoryException, MalformedStateException {
         Succession from = group.succession().orElseThrow();
-        if (!Successor.stateOf(old).equals(from.state())) {
-            throw new DiffersException("after batch " + old.sequence()
+        if (!Successor.stateOf(old.state()).equals(from.state())) {
+            throw new DiffersException("after batch " + old.state().sequence()
                     + " the given services have a state that differs from the recovered state" + USE_THE_RELEASE);
         }
-        if (!platform.allowsRelease(Successor.releaseOf(group.genesis()), old) && needsGroupsPlatform) {
+        if (!platform.allowsRelease(Successor.releaseOf(group.genesis()), old.state()) && needsGroupsPlatform) {
             throw new OtherPlatformException(platform);
         }
         BatchExecutor next = executorOf(group, mounts);
@@ -370,7 +377,7 @@ public final class HistoryReplay {
         String advice =
                 USE_THE_RELEASE + (isGroupsPlatform ? "" : ". The group has run that batch on " + platform.needed());
         long sequence = step.after().sequence();
-        CallCollector collector = new CallCollector(executor, listener);
+        CallCollector collector = new CallCollector(executor.state(), listener);
         BatchOutcome execution = executor.apply(
                 new DecidedBatch(
                         sequence, step.batch().envelopes(), step.batch().digests(), step.breakers()),
@@ -393,26 +400,26 @@ public final class HistoryReplay {
         if (span.checkpoint()
                 .filter(signed -> signed.point().sequence() == sequence
                         && !signed.roots().isEmpty()
-                        && !signed.roots().equals(executor.stateRoots()))
+                        && !signed.roots().equals(executor.state().stateRoots()))
                 .isPresent()) {
             throw new DiffersException("after batch " + sequence
                     + " the given services have a state that differs from the one that the group signed"
                     + advice);
         }
-        listener.executed(execution, calls, executor.agreedTimeMicros());
+        listener.executed(execution, calls, executor.state().agreedTimeMicros());
         StoredGroup.reclaimPages(executor);
         listener.progress("batch", sequence, history.lastBatch());
     }
 
     /** Collects the calls of one batch, and reports each with its effects. */
     public static final class CallCollector implements BatchExecutor.OperationListener {
-        private final BatchExecutor executor;
+        private final GroupState state;
         private final Listener listener;
         private final List<Call> calls = new ArrayList<>();
         private List<ServiceEffect> effects = List.of();
 
-        public CallCollector(BatchExecutor executor, Listener listener) {
-            this.executor = executor;
+        public CallCollector(GroupState state, Listener listener) {
+            this.state = state;
             this.listener = listener;
         }
 
@@ -427,10 +434,10 @@ public final class HistoryReplay {
 
         @Override
         public void executed(OperationId id, RequestedOperation request, Reply reply) {
-            Requester live = executor.requester(id.client());
+            Requester live = state.requester(id.client());
             Requester caller = Requester.of(live.client(), live.party());
-            calls.add(new Call(id, caller, executor.agreedTimeMicros(), request, reply));
-            listener.operationExecuted(executor, effects);
+            calls.add(new Call(id, caller, state.agreedTimeMicros(), request, reply));
+            listener.operationExecuted(state, effects);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.governance.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -170,7 +171,7 @@ public record Boot(
     }
 
     private long highest(Stream<LogRecord> records) {
-        return records.mapToLong(LogSalvage::sequenceOf).reduce(executor.sequence(), Math::max);
+        return records.mapToLong(LogSalvage::sequenceOf).reduce(executor.state().sequence(), Math::max);
     }
 
     private static Boot begin(
@@ -211,8 +212,8 @@ public record Boot(
         BatchExecutor started = restored.map(Restored::executor).orElseGet(config.newExecutor());
         Incarnation incarnation = new Incarnation(
                 nonce,
-                Rosters.current(started),
-                Rosters.next(started),
+                Rosters.current(started.state()),
+                Rosters.next(started.state()),
                 snapshot.map(Snapshot::checkpoint),
                 recovered.records());
         return new Boot(incarnation, started, Optional.of(opened.log()), barrier, snapshot, repairs);
@@ -240,11 +241,11 @@ public record Boot(
         } catch (IncompatibleServicesException e) {
             throw new GroupStartException(String.valueOf(e.getMessage()), e);
         }
-        boolean isProven = executor.sequence() == checkpoint.sequence()
+        boolean isProven = executor.state().sequence() == checkpoint.sequence()
                 && checkpoint.isValid(
                         config.replica()
                                 .membership()
-                                .knowing(executor.configurations())
+                                .knowing(executor.state().configurations())
                                 .numbered(checkpoint.slot().membership()),
                         SignedKind.CHECKPOINT);
         if (!isProven) {
@@ -265,17 +266,17 @@ public record Boot(
     static final class Rosters {
         private Rosters() {}
 
-        static Roster current(BatchExecutor executor) {
-            return roster(executor.membership());
+        static Roster current(GroupState state) {
+            return roster(state.membership());
         }
 
-        static Optional<Roster> next(BatchExecutor executor) {
-            return executor.nextMembership().map(Rosters::roster);
+        static Optional<Roster> next(GroupState state) {
+            return state.nextMembership().map(Rosters::roster);
         }
 
         /** The newest roster that was ordered. */
-        static Roster newest(BatchExecutor executor) {
-            return roster(executor.newestMembership());
+        static Roster newest(GroupState state) {
+            return roster(state.newestMembership());
         }
 
         private static Roster roster(MembershipChange membership) {

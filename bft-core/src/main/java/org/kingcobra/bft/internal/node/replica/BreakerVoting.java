@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
 import org.kingcobra.bft.internal.execution.breaker.Ruling;
 import org.kingcobra.bft.internal.execution.breaker.Ruling.Signed;
@@ -67,7 +67,7 @@ public final class BreakerVoting {
     private final ReplicaIo io;
     private final OrderingReplica order;
     private final ReplayDivergenceCheck answers;
-    private final Supplier<BatchExecutor> executor;
+    private final Supplier<GroupState> state;
     private final Supplier<Iterable<Integer>> peers;
     private final Digest historyId;
     private final Rulings rulings;
@@ -109,16 +109,17 @@ public final class BreakerVoting {
     BreakerVoting(
             ReplicaConfig config,
             ReplicaIo io,
+            ReplicaListener listener,
             OrderingReplica order,
             ReplayDivergenceCheck answers,
-            Supplier<BatchExecutor> executor,
+            Supplier<GroupState> state,
             Supplier<Iterable<Integer>> peers,
             long lastLogged) {
         this.config = config;
         this.io = io;
         this.order = order;
         this.answers = answers;
-        this.executor = executor;
+        this.state = state;
         this.peers = peers;
         historyId = order.membership().historyId();
         repeats = new PeerRateLimit(1, config.order().idleStatusMicros());
@@ -130,10 +131,10 @@ public final class BreakerVoting {
         vote = stored.vote();
         unlimited = new ArrayList<>(stored.unlimited());
         declined = new ArrayList<>(stored.declined());
-        firstSequence = executor.get().sequence();
+        firstSequence = state.get().sequence();
         maybeAnsweredUpTo = vote.filter(own -> own.batch() > firstSequence).isPresent() ? 0 : lastLogged;
         if (intact.isEmpty() && !file.isEmpty()) {
-            io.damaged("has replaced the damaged file '" + BreakerRecord.FILE + "' in its folder");
+            listener.damaged("has replaced the damaged file '" + BreakerRecord.FILE + "' in its folder");
             store();
         }
     }
@@ -153,7 +154,7 @@ public final class BreakerVoting {
      */
     void trip(Breaker run) {
         if (run.batch() == 0) {
-            declined.add(new Declined(run, executor.get().agreedTimeMicros() + DECLINED_MICROS));
+            declined.add(new Declined(run, state.get().agreedTimeMicros() + DECLINED_MICROS));
             declined.subList(0, Math.max(0, declined.size() - DECLINED_MAX)).clear();
         } else {
             vote = running.map(round -> round.with(Optional.of(run)));
@@ -195,13 +196,13 @@ public final class BreakerVoting {
         if (declined.isEmpty()) {
             return List.of();
         }
-        declined.removeIf(each -> each.untilMicros() <= executor.get().agreedTimeMicros());
+        declined.removeIf(each -> each.untilMicros() <= state.get().agreedTimeMicros());
         return declined.stream().map(Declined::query).toList();
     }
 
     /** The ruling for which this replica has voted, while it waits for the outcome. */
     public Optional<Ruling> vote() {
-        return vote.isEmpty() || vote.get().batch() > executor.get().sequence() ? vote : Optional.empty();
+        return vote.isEmpty() || vote.get().batch() > state.get().sequence() ? vote : Optional.empty();
     }
 
     /** The rulings that a replay from this batch on needs. */
@@ -217,20 +218,20 @@ public final class BreakerVoting {
 
     boolean allowsNextBatch() {
         return !isUnstored
-                && (vote.isEmpty() || vote.get().batch() != executor.get().sequence() + 1);
+                && (vote.isEmpty() || vote.get().batch() != state.get().sequence() + 1);
     }
 
     /** The next batch is about to run. Returns the breakers that open with it. */
     List<Breaker> beginBatch() {
-        BatchExecutor state = executor.get();
-        long batch = state.sequence() + 1;
-        long configuration = state.configuration().number();
+        GroupState current = state.get();
+        long batch = current.sequence() + 1;
+        long configuration = current.configuration().number();
         List<Breaker> breakers = rulings.breakersOf(batch, configuration);
         int rounds = rulings.on(batch, configuration).size();
         retries = rounds - breakers.size();
         running = vote().isPresent()
                         || unlimited.contains(batch)
-                        || answers.hasAnswered(batch, OpenBreakers.chain(state.chainHead(), breakers))
+                        || answers.hasAnswered(batch, OpenBreakers.chain(current.chainHead(), breakers))
                 ? Optional.empty()
                 : Optional.of(new Ruling(historyId, configuration, batch, rounds, Optional.empty()));
         // After one such batch, the rest of a replay is deep too. Otherwise each overflow would begin it again.
@@ -265,7 +266,7 @@ public final class BreakerVoting {
     /** On a ruling of a peer, or on its vote. */
     void onRuling(int peer, Signed signed) {
         Ruling ruling = signed.ruling();
-        Configuration current = executor.get().configuration();
+        Configuration current = state.get().configuration();
         if (isNews(signed)) {
             if (!contradictsAnswer(ruling) || isVouchedFor(ruling, peer)) {
                 adopt(signed);
@@ -282,7 +283,7 @@ public final class BreakerVoting {
     /** On one approval of the authority: count it. Only its signer may send it, or anybody could displace it by an older one. */
     void onApproval(ClientId sender, Signed approval) {
         if (approval.signatures().keySet().equals(Set.of(sender))
-                && executor.get().configuration().isAuthorityKey(sender)) {
+                && state.get().configuration().isAuthorityKey(sender)) {
             collect(approval);
         }
     }
@@ -310,13 +311,13 @@ public final class BreakerVoting {
 
     /** The configuration of an unstable batch. For a future batch it is the oldest possible one. */
     private long configurationOf(long batch) {
-        return executor.get().configurationAt(batch).number();
+        return state.get().configurationAt(batch).number();
     }
 
     private boolean contradictsAnswer(Ruling ruling) {
         Optional<Breaker> before =
                 rulings.rivalOf(ruling).flatMap(known -> known.ruling().breaker());
-        long answered = Math.max(executor.get().sequence(), answers.lastUnreplayed());
+        long answered = Math.max(state.get().sequence(), answers.lastUnreplayed());
         return (ruling.batch() <= answered || unlimited.contains(ruling.batch()))
                 && !ruling.breaker().equals(before)
                 && vote.filter(ruling::isRivalOf).isEmpty();
@@ -332,7 +333,7 @@ public final class BreakerVoting {
     }
 
     private boolean areEnough(Iterable<Integer> replicas) {
-        Configuration current = executor.get().configuration();
+        Configuration current = state.get().configuration();
         return Iterables.size(Iterables.filter(replicas, current::votes))
                 >= (io.trustsPeers() ? 1 : current.size().oneCorrect());
     }
@@ -342,7 +343,7 @@ public final class BreakerVoting {
         Optional<Signed> known = rulings.rivalOf(wanted);
         if (known.isPresent()) {
             io.send(peer, new SignedRuling(known.get().encode()));
-        } else if (batch <= executor.get().sequence()) {
+        } else if (batch <= state.get().sequence()) {
             int breakers = rulings.breakersOf(batch, wanted.configuration()).size();
             io.send(peer, new BatchFinished(batch, breakers, batch <= order.stableSequence()));
         }
@@ -394,7 +395,7 @@ public final class BreakerVoting {
         }
         store();
         peers.get().forEach(peer -> io.send(peer, new SignedRuling(signed.encode())));
-        if (isContradiction && ruling.batch() <= executor.get().sequence()) {
+        if (isContradiction && ruling.batch() <= state.get().sequence()) {
             throw new StaleExecutionException("it has executed batch " + ruling.batch()
                     + " before it heard of the circuit breaker that the group has opened there");
         }

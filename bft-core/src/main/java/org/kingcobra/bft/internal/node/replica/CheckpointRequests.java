@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.node.replica;
 
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 
 /**
@@ -46,14 +46,14 @@ final class CheckpointRequests {
     }
 
     /** While a checkpoint is wanted, or a change is pending: submit a request in each period. */
-    void submit(BatchExecutor executor, boolean isChangePending, long nowMicros) {
+    void submit(GroupState state, boolean isChangePending, long nowMicros) {
         if (!isChangePending && !isWanted()) {
             submitMicros = Long.MAX_VALUE;
         } else if (submitMicros == Long.MAX_VALUE || nowMicros >= submitMicros) {
             submitMicros = nowMicros + SUBMIT_MICROS;
             io.rejoin(
                     CoreCommands.REQUEST_CHECKPOINT,
-                    executor.firstFreeOperation(config.replica().identity().id()));
+                    state.firstFreeOperation(config.replica().identity().id()));
         }
     }
 

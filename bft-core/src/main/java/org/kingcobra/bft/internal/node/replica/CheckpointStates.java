@@ -59,7 +59,7 @@ final class CheckpointStates {
      */
     int freeze(BatchExecutor executor) {
         FrozenState state = executor.checkpoint();
-        frozen.put(executor.sequence(), state);
+        frozen.put(executor.state().sequence(), state);
         return state.pageCount();
     }
 

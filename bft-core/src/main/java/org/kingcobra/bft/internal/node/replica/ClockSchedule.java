@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.node.replica;
 
 import com.google.common.math.LongMath;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 
 /**
  * Decides when a replica submits a reading of its local clock for ordering. The group derives the agreed time that
@@ -37,13 +37,13 @@ public final class ClockSchedule {
             long sequence, long agreedMicros, long nextDueMicros, int faultyMax, boolean hasReplacedKeys) {
         public static final StateTime NONE = new StateTime(0, 0, Long.MAX_VALUE, 0, /* hasReplacedKeys= */ false);
 
-        public static StateTime of(BatchExecutor executor) {
+        public static StateTime of(GroupState state) {
             return new StateTime(
-                    executor.sequence(),
-                    executor.agreedTimeMicros(),
-                    executor.nextDueMicros(),
-                    executor.configuration().size().f(),
-                    executor.hasReplacedKeys());
+                    state.sequence(),
+                    state.agreedTimeMicros(),
+                    state.nextDueMicros(),
+                    state.configuration().size().f(),
+                    state.hasReplacedKeys());
         }
     }
 

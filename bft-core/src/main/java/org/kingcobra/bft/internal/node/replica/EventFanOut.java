@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -39,7 +39,7 @@ public final class EventFanOut<S> {
     }
 
     /** Those subscribers of a topic that get a hint, in the state after the batch. */
-    public List<S> receivers(String topic, Collection<S> subscribers, BatchExecutor state, long nowMicros) {
+    public List<S> receivers(String topic, Collection<S> subscribers, GroupState state, long nowMicros) {
         if (nowMicros - sinceMicros >= TimeUnit.SECONDS.toMicros(1)) {
             sinceMicros = nowMicros;
             sent.clear();

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderingReplica;
@@ -31,6 +31,7 @@ final class FaultReporter {
 
     private final ReplicaConfig config;
     private final ReplicaIo io;
+    private final ReplicaListener listener;
     private final OrderingReplica order;
     private final Validation validation;
     private final AddressCheck addresses;
@@ -46,9 +47,15 @@ final class FaultReporter {
     private long wakeMicros = Long.MAX_VALUE;
 
     FaultReporter(
-            ReplicaConfig config, ReplicaIo io, OrderingReplica order, Validation validation, AddressCheck addresses) {
+            ReplicaConfig config,
+            ReplicaIo io,
+            ReplicaListener listener,
+            OrderingReplica order,
+            Validation validation,
+            AddressCheck addresses) {
         this.config = config;
         this.io = io;
+        this.listener = listener;
         this.order = order;
         this.validation = validation;
         this.addresses = addresses;
@@ -65,19 +72,19 @@ final class FaultReporter {
         } else {
             ReplicaFault fault =
                     EvidenceCheck.faultOf(evidence, encoded, order.membership().chain());
-            io.warn("cannot accuse " + fault.accused().name() + ", because the proof has " + command.size()
+            listener.warn("cannot accuse " + fault.accused().name() + ", because the proof has " + command.size()
                     + " bytes. Check it with client.faults(), and run 'kingcobra govern replace'");
         }
     }
 
     /** The state has changed. */
-    void read(BatchExecutor executor) {
-        confirmation = executor.toConfirm(key);
-        rank = executor.rankToTakeOver(key);
+    void read(GroupState state) {
+        confirmation = state.toConfirm(key);
+        rank = state.rankToTakeOver(key);
     }
 
     /** Submits the most urgent command, at most one in a status period. */
-    void submit(BatchExecutor executor, boolean hasAllPages, long nowMicros) {
+    void submit(GroupState state, boolean hasAllPages, long nowMicros) {
         boolean isCalled = rank.isPresent() && hasAllPages && order.isStandingBy() && addresses.isConfirmed(nowMicros);
         long turnMicros = rank.orElse(0) * (TIMEOUTS_PER_RANK * config.order().leaderTimeoutMicros());
         takeOverMicros = isCalled ? Math.min(takeOverMicros, nowMicros + turnMicros) : Long.MAX_VALUE;
@@ -88,17 +95,17 @@ final class FaultReporter {
         if (nowMicros < wakeMicros) {
             return;
         }
-        accusations.values().removeIf(command -> !executor.wouldConvict(command));
+        accusations.values().removeIf(command -> !state.wouldConvict(command));
         Optional<ByteString> command = confirmation
                 .filter(_ -> mustConfirm)
                 .or(() -> accusations.values().stream().findFirst())
                 .or(() -> nowMicros >= takeOverMicros
-                        ? Optional.of(CoreCommands.takeOver(executor.sequence()))
+                        ? Optional.of(CoreCommands.takeOver(state.sequence()))
                         : Optional.empty());
         wakeMicros = nowMicros + periodMicros;
         if (command.isPresent()) {
             submittedMicros = nowMicros;
-            io.rejoin(command.get(), executor.firstFreeOperation(key));
+            io.rejoin(command.get(), state.firstFreeOperation(key));
         }
     }
 

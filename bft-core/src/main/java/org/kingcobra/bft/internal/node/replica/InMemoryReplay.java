@@ -38,9 +38,9 @@ final class InMemoryReplay {
         io.repeat(() -> batches.forEach(fresh::apply), batches);
         var _ = fresh.takeRefusals(); // The first execution has logged them.
         check(
-                fresh.chainHead().equals(broken.chainHead()),
+                fresh.state().chainHead().equals(broken.state().chainHead()),
                 "the batches up to %s give other results than before: a service is not deterministic",
-                fresh.sequence());
+                fresh.state().sequence());
         return fresh;
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.session.SessionCodec;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
@@ -109,7 +109,7 @@ public final class PendingReads {
         }
     }
 
-    private final Supplier<BatchExecutor> executor;
+    private final Supplier<GroupState> state;
     private final Supplier<Optional<ReadMark>> mark;
     private final long holdMicros;
     /** The account that was served longest ago comes first. */
@@ -125,8 +125,8 @@ public final class PendingReads {
     private boolean mustPoll;
 
     /** @param mark empty while the replica must not answer */
-    PendingReads(Supplier<BatchExecutor> executor, Supplier<Optional<ReadMark>> mark, long holdMicros) {
-        this.executor = executor;
+    PendingReads(Supplier<GroupState> state, Supplier<Optional<ReadMark>> mark, long holdMicros) {
+        this.state = state;
         this.mark = mark;
         this.holdMicros = holdMicros;
     }
@@ -159,7 +159,7 @@ public final class PendingReads {
 
     /** A key without a party could make further keys, so no debt is kept for it. */
     private Debt markActive(ClientId key, long nowMicros) {
-        ClientId account = executor.get().storage().accounts().of(key);
+        ClientId account = state.get().storage().accounts().of(key);
         Debt debt = account.isKeyless() ? activeParties.computeIfAbsent(account, _ -> new Debt()) : new Debt();
         debt.activeMicros = nowMicros;
         return debt;
@@ -175,12 +175,12 @@ public final class PendingReads {
     }
 
     private boolean hasState(Held read) {
-        return executor.get().sequence() >= read.minimum;
+        return state.get().sequence() >= read.minimum;
     }
 
     private void hold(Held read) {
-        ClientId account = executor.get().turnOf(read.request.client());
-        long share = executor.get().storage().accounts().equalPart(account, CLIENTS_MAX * Limits.UNORDERED_READS_MAX);
+        ClientId account = state.get().turnOf(read.request.client());
+        long share = state.get().storage().accounts().equalPart(account, CLIENTS_MAX * Limits.UNORDERED_READS_MAX);
         if (share > 0 || byAccount.size() < CLIENTS_MAX || byAccount.containsKey(account)) {
             RoundRobinQueues<ClientId, Held> held = byAccount.computeIfAbsent(account, _ -> new RoundRobinQueues<>());
             held.add(read.request.client(), read);
@@ -297,24 +297,24 @@ public final class PendingReads {
 
     private ReadResponse run(ReadRequest request, Debt debt, ReadMark at) {
         RequestedOperation query = request.query().orElseThrow();
-        BatchExecutor state = executor.get();
-        state.threadTime().start();
-        state.meter().begin(RequestKind.QUERY);
-        check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
-        boolean isPermitted = state.permits(request.client());
+        GroupState current = state.get();
+        current.meter().time().start();
+        current.meter().begin(RequestKind.QUERY);
+        check(at.executed() == current.sequence(), "%s with the state of %s", at, current.sequence());
+        boolean isPermitted = current.permits(request.client());
         Reply reply = isPermitted
-                ? state.read(request.client(), query.service(), query.payload())
-                : state.refusalOf(request.client());
-        state.meter().end(reply);
-        if (reply.equals(BatchExecutor.DECLINED)) {
+                ? current.read(request.client(), query.service(), query.payload())
+                : current.refusalOf(request.client());
+        current.meter().end(reply);
+        if (reply.equals(GroupState.DECLINED)) {
             return ReadResponse.declined(at);
         }
-        long steps = (isPermitted ? state.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
+        long steps = (isPermitted ? current.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
         stepsLeft -= steps;
         debt.steps.charge(request.client(), steps);
         ReadResponse response = ReadResponse.of(at, SessionCodec.encodeRead(reply));
         sent.add(request.id().number(), new SentResult(request.id().reader(), at));
-        state.threadTime().charge(request.client());
+        current.meter().time().charge(request.client());
         return response;
     }
 }

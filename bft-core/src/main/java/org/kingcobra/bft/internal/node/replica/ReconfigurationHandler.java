@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
@@ -136,16 +136,16 @@ final class ReconfigurationHandler {
     }
 
     /** The state has changed: takes its chain and its proposal. */
-    void read(BatchExecutor executor) {
-        order.learn(executor.configurations());
-        proposal = executor.toEndorse(identity.id());
+    void read(GroupState state) {
+        order.learn(state.configurations());
+        proposal = state.toEndorse(identity.id());
     }
 
     /**
      * On a proposal that lacks this voter's endorsement, if a checkpoint of the current configuration is stable: submit
      * the endorsement, and again in each status period. So at most two configurations are needed at a time.
      */
-    void endorse(BatchExecutor executor, long nowMicros) {
+    void endorse(GroupState state, long nowMicros) {
         Optional<Configuration> next = proposal.filter(
                 proposed -> isEstablished(proposed.number() - 1) && order.takesPart() && !order.isDiverged());
         if (next.isEmpty()) {
@@ -155,7 +155,7 @@ final class ReconfigurationHandler {
             endorsed = next.get().number();
             endorseAgainMicros = nowMicros + config.order().statusMicros();
             Digest statement = chain().statement(next.get());
-            io.rejoin(CoreCommands.endorse(identity.sign(statement)), executor.firstFreeOperation(identity.id()));
+            io.rejoin(CoreCommands.endorse(identity.sign(statement)), state.firstFreeOperation(identity.id()));
         }
     }
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.bft.internal.util.RoundRobinQueues;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
@@ -44,7 +44,7 @@ public final class RelayOffers {
     private final SetMultimap<ByteString, Offer> byDigest = LinkedHashMultimap.create();
 
     /** Whether the next batch could execute the offered envelope. It checks no signature. */
-    public static Verdict judge(LinkRelayOffer offer, BatchExecutor state) {
+    public static Verdict judge(LinkRelayOffer offer, GroupState state) {
         ClientId signer = new ClientId(offer.getClient());
         long number = offer.getOperation();
         if (!state.permits(signer) || state.configurations().lastWith(signer).isPresent()) {

@@ -29,9 +29,9 @@ final class ReleaseCheck {
         Platform before = active;
         active = executor.nextPlatform();
         if (!before.runs(active)) {
-            switchedAt = executor.sequence();
+            switchedAt = executor.state().sequence();
         }
-        return switchedAt == executor.sequence();
+        return switchedAt == executor.state().sequence();
     }
 
     /** Whether a change is ordered, so that the group should hasten to the next checkpoint. */
@@ -68,6 +68,6 @@ final class ReleaseCheck {
                         + ". Its files are kept: start it with Java " + active.java()
                         + ". See docs/how-to/release-a-change.md";
         throw new IncompatibleServicesException(
-                "after batch " + executor.sequence() + ", the group's " + remedy, /* lacksVersion= */ false);
+                "after batch " + executor.state().sequence() + ", the group's " + remedy, /* lacksVersion= */ false);
     }
 }

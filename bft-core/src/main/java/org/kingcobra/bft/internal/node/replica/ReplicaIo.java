@@ -5,13 +5,9 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.HandlerOverflowError;
-import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration.Member;
@@ -20,7 +16,7 @@ import org.kingcobra.bft.model.Digest;
 
 /**
  * The interface through which a {@link ReplicaNode} acts on the outside world, for example to send a message. The
- * production runtime and the simulator each implement it. Only {@link #execute} returns a result.
+ * production runtime and the simulator each implement it. Mere reports go to a {@link ReplicaListener}.
  */
 public interface ReplicaIo {
     /** Sends a message to one other replica. It may get lost. */
@@ -43,9 +39,6 @@ public interface ReplicaIo {
     default void repeat(Runnable execution, Collection<DecidedBatch> batches) {
         execution.run();
     }
-
-    /** A batch has ended with this error, and gets no answer now. */
-    default void overflowed(HandlerOverflowError error) {}
 
     /** Whether the last batch took so long that its replay might exceed the limit for a handler. */
     default boolean wasBatchSlow() {
@@ -82,33 +75,6 @@ public interface ReplicaIo {
     /** A batch was executed, so the shell answers its clients. */
     void executed(DecidedBatch batch, BatchOutcome execution);
 
-    /** This replica has reached a checkpoint with a state of this digest. */
-    default void reached(long sequence, Digest state) {}
-
-    /** A quorum has signed the checkpoint. */
-    default void stable(long sequence) {}
-
-    /** A download is complete. The replica now installs the snapshot, which can take minutes. */
-    default void installing(DownloadProgress download) {}
-
-    /** The peers no longer supply this batch, which the replica needs next. So a state transfer begins. */
-    default void lacksBatch(long sequence) {}
-
-    /** A state transfer has replaced the state. */
-    void restored(BatchExecutor state);
-
-    /** Proof that a replica is Byzantine. */
-    void report(Evidence evidence);
-
-    /** Another replica appears to be faulty, but this replica has no proof. */
-    void suspect(int replica, String reason);
-
-    /** A warning for the operator's log. The text is a predicate that follows the replica's name. */
-    default void warn(String text) {}
-
-    /** A damaged file was found, and is being replaced. The text is a predicate that follows the replica's name. */
-    default void damaged(String text) {}
-
     /**
      * This is called at the start, and when either argument changes. Links of a key that has left the table must be
      * closed.
@@ -125,9 +91,6 @@ public interface ReplicaIo {
 
     /** This replica was removed or replaced, and the group no longer needs it. */
     default void retired() {}
-
-    /** This replica has diverged from a quorum. */
-    void diverged(long sequence);
 
     /**
      * Submits a core command, such as a REJOIN, under this replica's own key. It goes to all replicas, this one

@@ -15,6 +15,7 @@ final class VersionAnnouncer {
     private static final int WARNINGS_MAX = 32;
 
     private final ReplicaIo io;
+    private final ReplicaListener listener;
     private final OrderingReplica order;
     private final ClientId key;
     private final long periodMicros;
@@ -23,8 +24,9 @@ final class VersionAnnouncer {
     private boolean isRecorded;
     private long againMicros = Long.MAX_VALUE;
 
-    VersionAnnouncer(ReplicaConfig config, ReplicaIo io, OrderingReplica order) {
+    VersionAnnouncer(ReplicaConfig config, ReplicaIo io, ReplicaListener listener, OrderingReplica order) {
         this.io = io;
+        this.listener = listener;
         this.order = order;
         this.key = config.replica().identity().id();
         this.periodMicros = config.order().statusMicros();
@@ -43,19 +45,19 @@ final class VersionAnnouncer {
     /** If this replica votes and its state holds another announcement, or none: submit one in each status period.
      * While the founders disagree, it reports each difference once. */
     void announce(BatchExecutor executor, long nowMicros) {
-        if (isRecorded && !executor.hasServices() && executor.sequence() != comparedSequence) {
-            comparedSequence = executor.sequence();
-            executor.differencesFromFounders().stream()
+        if (isRecorded && !executor.state().hasServices() && executor.state().sequence() != comparedSequence) {
+            comparedSequence = executor.state().sequence();
+            executor.state().differencesFromFounders().stream()
                     .limit(WARNINGS_MAX - warned.size())
                     .filter(warned::add)
-                    .forEach(difference ->
-                            io.warn("is waiting for a quorum of replicas with identical services: " + difference));
+                    .forEach(difference -> listener.warn(
+                            "is waiting for a quorum of replicas with identical services: " + difference));
         }
         if (isRecorded || !order.takesPart() || order.isDiverged()) {
             againMicros = Long.MAX_VALUE;
         } else if (againMicros == Long.MAX_VALUE || nowMicros >= againMicros) {
             againMicros = nowMicros + periodMicros;
-            io.rejoin(executor.announcement(), executor.firstFreeOperation(key));
+            io.rejoin(executor.announcement(), executor.state().firstFreeOperation(key));
         }
     }
 

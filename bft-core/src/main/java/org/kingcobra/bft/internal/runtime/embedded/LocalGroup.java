@@ -28,7 +28,6 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
@@ -219,7 +218,8 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
                 .filter(replica -> replica.stateTime().hasReplacedKeys())
                 .max(Comparator.comparing(ReplicaHandle::isRunning)
                         .thenComparingLong(replica -> replica.stateTime().sequence()))
-                .map(replica -> replica.inspect(state -> state.requester(key).client()))
+                .map(replica -> replica.inspect(
+                        executor -> executor.state().requester(key).client()))
                 .orElse(key);
     }
 
@@ -281,12 +281,13 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
 
     @Override
     public <S, V> V inspect(int replica, Class<S> type, Function<S, V> view) {
-        return replicas.get(replica).inspect(executor -> view.apply(executor.service(type)));
+        return replicas.get(replica)
+                .inspect(executor -> view.apply(executor.state().service(type)));
     }
 
     @Override
     public List<ServiceStatus> services(int replica) {
-        return replicas.get(replica).inspect(BatchExecutor::services);
+        return replicas.get(replica).inspect(executor -> executor.state().services());
     }
 
     /** Copies the state of one replica into the heap. Of data in separate files, the copy has only the Merkle roots. */

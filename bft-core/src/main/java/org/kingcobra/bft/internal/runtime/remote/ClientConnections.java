@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
 import org.kingcobra.bft.internal.node.replica.SubscriptionQuotas;
@@ -183,12 +183,12 @@ final class ClientConnections {
     void admit(Connection connection, Consumer<Optional<String>> verdict) {
         ClientId key = connection.key();
         if (!replica.afterInputs(node -> {
-            connection.chargeTo(node.executor().turnOf(key));
-            if (isSuccessor(key, node.executor())) {
+            connection.chargeTo(node.executor().state().turnOf(key));
+            if (isSuccessor(key, node.executor().state())) {
                 ofSuccessorKeys.add(connection);
             }
-            String refusal = node.executor().isSuspended(key) ? SUSPENDED : NOT_PERMITTED;
-            verdict.accept(node.executor().permits(key) ? Optional.empty() : Optional.of(refusal));
+            String refusal = node.executor().state().isSuspended(key) ? SUSPENDED : NOT_PERMITTED;
+            verdict.accept(node.executor().state().permits(key) ? Optional.empty() : Optional.of(refusal));
         })) {
             verdict.accept(Optional.empty());
         }
@@ -373,7 +373,7 @@ final class ClientConnections {
         var _ = replica.afterInputs(
                 Inbox.OWN,
                 node -> some.forEach(connected -> {
-                    BatchExecutor state = node.executor();
+                    GroupState state = node.executor().state();
                     ClientId key = connected.connection.key();
                     connected.isPermitted = state.permits(key);
                     if (!connected.isPermitted
@@ -385,7 +385,7 @@ final class ClientConnections {
                 }));
     }
 
-    private static boolean isSuccessor(ClientId key, BatchExecutor state) {
+    private static boolean isSuccessor(ClientId key, GroupState state) {
         return state.hasReplacedKeys() && !state.requester(key).client().equals(key);
     }
 

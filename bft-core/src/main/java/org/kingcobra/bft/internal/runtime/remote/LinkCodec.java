@@ -19,8 +19,8 @@ import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
+import org.kingcobra.bft.internal.node.replica.SplitDetector;
 import org.kingcobra.bft.internal.request.SpentEnvelope;
-import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
 import org.kingcobra.bft.internal.runtime.net.Connection;
 import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
@@ -131,7 +131,7 @@ public final class LinkCodec {
         return encoded.build().toByteString();
     }
 
-    static ByteString encode(ReplicaMonitor.ChainHead head) {
+    static ByteString encode(SplitDetector.ChainHead head) {
         return LinkChainHead.newBuilder()
                 .setSequence(head.sequence())
                 .setChainHead(head.head().bytes())
@@ -139,9 +139,9 @@ public final class LinkCodec {
                 .toByteString();
     }
 
-    static ReplicaMonitor.ChainHead chainHead(ByteString payload) throws InvalidProtocolBufferException {
+    static SplitDetector.ChainHead chainHead(ByteString payload) throws InvalidProtocolBufferException {
         LinkChainHead head = BoundedProtoParser.parse(LinkChainHead.getDefaultInstance(), payload);
-        return new ReplicaMonitor.ChainHead(head.getSequence(), new Digest(sized(head.getChainHead(), Digest.BYTES)));
+        return new SplitDetector.ChainHead(head.getSequence(), new Digest(sized(head.getChainHead(), Digest.BYTES)));
     }
 
     static String encode(Enum<?> constant) {
@@ -293,7 +293,7 @@ public final class LinkCodec {
     static Map<Long, Long> prefixes(ByteString encoded) {
         Map<Long, Long> prefixes = new TreeMap<>();
         ByteBuffer rest = encoded.asReadOnlyByteBuffer();
-        while (rest.remaining() >= 2 * Long.BYTES && prefixes.size() < ReplicaMonitor.HEADS_KEPT) {
+        while (rest.remaining() >= 2 * Long.BYTES && prefixes.size() < SplitDetector.HEADS_KEPT) {
             prefixes.put(rest.getLong(), rest.getLong());
         }
         return prefixes;

@@ -49,7 +49,6 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.archive.backup.LogOwner;
 import org.kingcobra.bft.internal.archive.history.HistoryUpkeepThreads;
 import org.kingcobra.bft.internal.archive.history.RebuiltBatches;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -363,7 +362,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
         return replica.afterInputs(
                         Inbox.OWN,
-                        node -> takesPart = node.takesPart() && node.executor().hasServices())
+                        node -> takesPart =
+                                node.takesPart() && node.executor().state().hasServices())
                 && takesPart;
     }
 
@@ -483,7 +483,9 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     private boolean isReadyAndLevel() {
         try {
-            return isReady() && endpoint.isLevel(replica.inspect(BatchExecutor::sequence));
+            return isReady()
+                    && endpoint.isLevel(
+                            replica.inspect(executor -> executor.state().sequence()));
         } catch (IllegalStateException e) {
             if (replica.hasAbandonedHandler()) {
                 return false; // Its stop follows.
@@ -509,9 +511,9 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         return replica.isStarted()
                 ? replica.inspect(executor -> new ReplicaStatus(
                         id(),
-                        executor.sequence(),
-                        executor.chainHead(),
-                        executor.stateRoots(),
+                        executor.state().sequence(),
+                        executor.state().chainHead(),
+                        executor.state().stateRoots(),
                         !isStopping.get(),
                         isReady()))
                 : new ReplicaStatus(id(), 0, endpoint.genesis().groupId(), new TreeMap<>(), !isStopping.get(), false);
@@ -519,7 +521,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     @Override
     public <S, R> R inspect(Class<S> type, Function<S, R> view) {
-        return replica.inspect(executor -> view.apply(executor.service(type)));
+        return replica.inspect(executor -> view.apply(executor.state().service(type)));
     }
 
     @Override

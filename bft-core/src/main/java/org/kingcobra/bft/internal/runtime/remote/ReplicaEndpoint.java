@@ -17,13 +17,14 @@ import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.MessageLimits;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.node.replica.BootToken;
 import org.kingcobra.bft.internal.node.replica.BootstrapProof;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
+import org.kingcobra.bft.internal.node.replica.SplitDetector;
 import org.kingcobra.bft.internal.node.replica.Startup;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.request.EnvelopeCheck;
@@ -33,7 +34,6 @@ import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
-import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.runtime.net.Connection;
@@ -161,7 +161,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 && !node.isReplaying()
                 && node.breakers().vote().isEmpty()
                 && node.hasAllPages()
-                && node.executor().agreedTimeMicros() > 0
+                && node.executor().state().agreedTimeMicros() > 0
                 && 1
                                 + transport.linkedReplicas().stream()
                                         .filter(newest::votes)
@@ -248,7 +248,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 .attach(ClientInstance.sole(connection.key()), new ClientConnections.FrameSink(connection::send));
         if (owner.isCleared()) { // A restarted peer must learn of a split before the heartbeat makes it ready.
             connection.send(
-                    FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor().lastHead()));
+                    FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor().askSplits(SplitDetector::lastHead)));
         }
         connection.send(FrameKind.HEARTBEAT, progress());
         owner.stepSoon((startup, nowMicros) -> startup.onLinked(replicaId));
@@ -337,7 +337,10 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     private void fromPeer(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         switch (kind) {
             case REQUEST -> request(replicaId, payload);
-            case CHAIN_HEAD -> replica.monitor().heard(replicaId, LinkCodec.chainHead(payload));
+            case CHAIN_HEAD -> {
+                SplitDetector.ChainHead head = LinkCodec.chainHead(payload);
+                replica.monitor().tellSplits(detector -> detector.onHead(replicaId, head));
+            }
             default -> receive(replicaId, kind, payload);
         }
     }
@@ -451,7 +454,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         if (isMonitor) {
             replica.monitor().catchUpProgress().map(LinkCodec::encode).ifPresent(report::setCatchUp);
             report.addAllDistrustedPeers(replica.monitor().distrustedPeers());
-            Split.Trace trace = replica.monitor().trace();
+            Split.Trace trace = replica.monitor().askSplits(SplitDetector::trace);
             report.setHeads(LinkCodec.ofPrefixes(trace.heads())).setStates(LinkCodec.ofPrefixes(trace.states()));
             replica.monitor()
                     .storage()
@@ -461,7 +464,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                             .setCapacityBytes(usage.capacityBytes()));
         }
         if (isMonitor && replica.monitor().isBlocked()) {
-            ReplicaMonitor.ChainHead last = replica.monitor().lastHead();
+            SplitDetector.ChainHead last = replica.monitor().askSplits(SplitDetector::lastHead);
             connection.send(
                     FrameKind.REPORT,
                     report.setSequence(last.sequence())
@@ -478,9 +481,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     /** Without a mark no client begins. So even the first command runs at an agreed time. */
     private ByteString complete(LinkReport.Builder report, ReplicaNode node, ClientId asker, boolean isMonitor) {
-        BatchExecutor executor = node.executor();
+        GroupState state = node.executor().state();
         BreakerStatus breakers = replica.monitor().breakers();
-        if (isMonitor && !breakers.equals(BreakerStatus.NONE) && (isOperator(asker) || executor.permits(asker))) {
+        if (isMonitor && !breakers.equals(BreakerStatus.NONE) && (isOperator(asker) || state.permits(asker))) {
             report.setBreakers(LinkCodec.encode(breakers)); // They name clients.
         }
         node.order().ifPresent(order -> {
@@ -490,24 +493,22 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                     .forEach((peer, micros) ->
                             report.addRoundTripsBuilder().setPeer(peer).setMicros(micros));
             order.readMark()
-                    .filter(mark -> owner.isCleared()
-                            && executor.agreedTimeMicros() > 0
-                            && mark.executed() == executor.sequence())
+                    .filter(mark ->
+                            owner.isCleared() && state.agreedTimeMicros() > 0 && mark.executed() == state.sequence())
                     .map(LinkCodec::encode)
                     .ifPresent(report::setMark);
         });
         if (node.order().isEmpty() && replica.monitor().health() != Health.SLOW_DISK) {
             report.setHealth(LinkCodec.encode(Health.DISK_FULL));
         }
-        return report.setFirstFree(executor.firstFreeOperation(asker))
-                .setClient(executor.requester(asker).client().key())
-                .setSequence(executor.sequence())
-                .setChainHead(executor.chainHead().bytes())
-                .setAgreedTimeMicros(executor.agreedTimeMicros())
+        return report.setFirstFree(state.firstFreeOperation(asker))
+                .setClient(state.requester(asker).client().key())
+                .setSequence(state.sequence())
+                .setChainHead(state.chainHead().bytes())
+                .setAgreedTimeMicros(state.agreedTimeMicros())
                 .setIsReady(isReady(node))
                 .addAllUnreachablePeers(node.addresses().unreachable())
-                .addAllServices(
-                        executor.services().stream().map(LinkCodec::encode).toList())
+                .addAllServices(state.services().stream().map(LinkCodec::encode).toList())
                 .build()
                 .toByteString();
     }
@@ -543,7 +544,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
             owner.retired();
         }
         if (owner.isCleared()) {
-            broadcast(FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor().lastHead()));
+            broadcast(FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor().askSplits(SplitDetector::lastHead)));
         }
         return progress();
     }

@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
@@ -112,7 +113,7 @@ class StoredGroupTest {
             log.order(SUCCESSOR, CoreCommands.rejoin(Identities.nonce()));
             log.endorse();
             last = log.order(SUCCESSOR, CoreCommands.clockReading(1));
-            assertEquals(List.of(1), log.executor.configuration().voters());
+            assertEquals(List.of(1), log.executor.state().configuration().voters());
             out.finish();
         }
         Path forged = folder.resolve("forged");
@@ -141,7 +142,7 @@ class StoredGroupTest {
 
         StoredGroup.Restored state = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
 
-        assertEquals(SHORT_INTERVAL, state.executor().sequence());
+        assertEquals(SHORT_INTERVAL, state.executor().state().sequence());
         assertEquals(1, state.warnings().size());
         String warning = state.warnings().toString();
         assertTrue(warning.contains("to Java " + OTHER_JAVA + " after batch " + SHORT_INTERVAL), warning);
@@ -176,10 +177,13 @@ class StoredGroupTest {
         Path file = folder.resolve("backup");
         try (var out = new BackupFile.Writer(file, group, HISTORY, List.of())) {
             var log = new DecisionLog(group, out);
-            log.order(
-                    REPLICA, log.executor.onJava(founded, /* isShared= */ false).announcement());
+            var options = ExecutorOptions.upgradable(GroupRecord.executionLimits(rules))
+                    .onJava(founded, /* isShared= */ false);
+            var check = new EnvelopeCheck(group.genesis().groupId(), Ed25519.fastest());
+            var founder = new BatchExecutor(group.genesis(), check, List.of(Chronicle.MOUNT), options.build());
+            log.order(REPLICA, founder.announcement());
             log.order(REPLICA, CoreCommands.changeSetting("javaRelease", Integer.toString(changed)));
-            while (log.executor.sequence() <= SHORT_INTERVAL) {
+            while (log.executor.state().sequence() <= SHORT_INTERVAL) {
                 log.decide(Batch.EMPTY);
             }
             out.finish();
@@ -220,7 +224,7 @@ class StoredGroupTest {
 
         public static void main(String[] arguments) throws IOException, MalformedStateException {
             var restored = new StoredGroup(Path.of(arguments[0])).restore(List.of(Chronicle.MOUNT));
-            assertEquals(LARGE_BATCHES, restored.executor().sequence());
+            assertEquals(LARGE_BATCHES, restored.executor().state().sequence());
         }
     }
 
@@ -239,7 +243,7 @@ class StoredGroupTest {
 
         /** Returns the sequence number of the command's batch. */
         long order(Identity sender, ByteString command) throws IOException {
-            long next = executor.sequence() + 1;
+            long next = executor.state().sequence() + 1;
             var operation = new RequestedOperation(CoreRequests.TAG, command);
             decide(Batch.of(List.of(new EnvelopeSigner(groupId, sender).sign(next, next, List.of(operation)))));
             return next;
@@ -248,8 +252,8 @@ class StoredGroupTest {
         /** Activates the proposed configuration. */
         void endorse() throws IOException {
             idle();
-            Configuration next = executor.toEndorse(REPLICA.id()).orElseThrow();
-            Digest statement = executor.configurations().statement(next);
+            Configuration next = executor.state().toEndorse(REPLICA.id()).orElseThrow();
+            Digest statement = executor.state().configurations().statement(next);
             order(REPLICA, CoreCommands.endorse(REPLICA.sign(statement)));
             idle();
         }
@@ -261,9 +265,9 @@ class StoredGroupTest {
         }
 
         private void decide(Batch batch) throws IOException {
-            long next = executor.sequence() + 1;
-            Membership voters = Membership.first(executor.configurations(), Ed25519.fastest())
-                    .numbered(executor.membership().id());
+            long next = executor.state().sequence() + 1;
+            Membership voters = Membership.first(executor.state().configurations(), Ed25519.fastest())
+                    .numbered(executor.state().membership().id());
             out.decision(decided(voters, voters.isVoter(0) ? REPLICA : SUCCESSOR, next, batch));
             executor.apply(new DecidedBatch(next, batch.envelopes(), batch.digests()));
         }
@@ -306,6 +310,7 @@ class StoredGroupTest {
         return new StoredGroup(List.of(first, second), known, Optional.empty())
                 .restore(List.of(Chronicle.MOUNT))
                 .executor()
+                .state()
                 .sequence();
     }
 

@@ -96,7 +96,7 @@ class ClientInstancesTest {
 
         assertTrue(order(first.get(1)).is(CoreStatus.EXPIRED));
         assertEquals("of 3", order(first.get(2)).text());
-        long fresh = harness.unwrap(BatchExecutor.class).firstFreeOperation(ALICE.id());
+        long fresh = harness.unwrap(BatchExecutor.class).state().firstFreeOperation(ALICE.id());
         assertEquals("again", order(envelope(ALICE, 2, fresh, "again")).text());
         assertTrue(order(first.get(1)).is(CoreStatus.EXPIRED));
         assertEquals(List.of("again"), executed);
@@ -113,6 +113,7 @@ class ClientInstancesTest {
         assertEquals(List.of(), executed);
         assertTrue(ended.stream()
                 .allMatch(bytes -> harness.unwrap(BatchExecutor.class)
+                        .state()
                         .isSpent(CHECK.check(bytes).toOptional().orElseThrow())));
     }
 
@@ -154,8 +155,9 @@ class ClientInstancesTest {
 
     @Test
     void aReplicaSignsAsInstanceZeroOnly() {
-        BatchValidation validation =
-                new BatchValidation(new CheckedEnvelopes(CHECK), () -> harness.unwrap(BatchExecutor.class));
+        BatchValidation validation = new BatchValidation(
+                new CheckedEnvelopes(CHECK),
+                () -> harness.unwrap(BatchExecutor.class).state());
         List<RequestedOperation> reading =
                 List.of(new RequestedOperation(CoreRequests.TAG, CoreCommands.clockReading(5)));
         Identity replica = ServiceHarness.identity("replica 0");

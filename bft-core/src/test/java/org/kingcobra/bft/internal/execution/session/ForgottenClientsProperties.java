@@ -25,6 +25,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
@@ -67,7 +68,8 @@ class ForgottenClientsProperties {
                 GENESIS,
                 new EnvelopeCheck(GENESIS.groupId(), (client, digest, signature) -> true),
                 List.of(Mounts.of(1, "counter", space -> counter)),
-                new ExecutionLimits(2, 8, clientsMax, 4_000));
+                ExecutorOptions.preset(new ExecutionLimits(2, 8, clientsMax, 4_000))
+                        .build());
     }
 
     private static ByteString sign(int client, long first, int operations) {
@@ -106,7 +108,8 @@ class ForgottenClientsProperties {
                     continue;
                 }
                 int client = step.which % CLIENTS.size();
-                long fresh = executor.firstFreeOperation(CLIENTS.get(client).id());
+                long fresh =
+                        executor.state().firstFreeOperation(CLIENTS.get(client).id());
                 // A late client asked for its first number some batches ago.
                 long first = step.isLate ? lateNumbers.getOrDefault(client, fresh) : fresh;
                 lateNumbers.put(client, Math.max(first, fresh) + step.operations);
@@ -115,7 +118,8 @@ class ForgottenClientsProperties {
                 mustBeServed.add(!step.isLate && batch.size() == 1);
                 old.add(envelope);
             }
-            BatchOutcome execution = executor.apply(new DecidedBatch(executor.sequence() + 1, batch));
+            BatchOutcome execution =
+                    executor.apply(new DecidedBatch(executor.state().sequence() + 1, batch));
             for (int i = 0; i < batch.size(); i++) {
                 OperationResult result = Leaf.parseFrom(
                                 execution.leaves().get(i).leaf())
@@ -136,16 +140,18 @@ class ForgottenClientsProperties {
         BatchExecutor executor = newExecutor(1);
         for (long first : List.of(Long.MAX_VALUE - 1, 1L << 40, Limits.operationMax(1) + 1)) {
             BatchOutcome execution = executor.apply(new DecidedBatch(
-                    executor.sequence() + 1, List.of(sign(0, first + executor.sequence() * first, 1))));
+                    executor.state().sequence() + 1,
+                    List.of(sign(0, first + executor.state().sequence() * first, 1))));
             assertEquals(List.of(), execution.leaves());
         }
-        long highest = Limits.operationMax(executor.sequence() + 1);
+        long highest = Limits.operationMax(executor.state().sequence() + 1);
         assertNotEquals(
                 List.of(),
-                executor.apply(new DecidedBatch(executor.sequence() + 1, List.of(sign(0, highest, 1))))
+                executor.apply(new DecidedBatch(executor.state().sequence() + 1, List.of(sign(0, highest, 1))))
                         .leaves());
-        executor.apply(new DecidedBatch(executor.sequence() + 1, List.of(sign(1, highest + 1, 1))));
-        assertTrue(executor.firstFreeOperation(CLIENTS.get(2).id()) <= Limits.operationMax(executor.sequence()));
+        executor.apply(new DecidedBatch(executor.state().sequence() + 1, List.of(sign(1, highest + 1, 1))));
+        assertTrue(executor.state().firstFreeOperation(CLIENTS.get(2).id())
+                <= Limits.operationMax(executor.state().sequence()));
     }
 
     @Provide

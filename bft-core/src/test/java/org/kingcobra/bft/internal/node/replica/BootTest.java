@@ -70,7 +70,7 @@ class BootTest {
 
     private void assertAmnesiac(Boot start) {
         assertEquals(replica.nonce(), start.incarnation().nonce());
-        assertEquals(0, start.executor().sequence());
+        assertEquals(0, start.executor().state().sequence());
         assertEquals(List.of(), start.incarnation().records());
         assertEquals(Optional.empty(), start.snapshot());
     }
@@ -80,7 +80,7 @@ class BootTest {
         Boot start = startAgain();
         assertEquals(Digest.ZERO, start.incarnation().nonce());
         assertTrue(start.log().isPresent());
-        assertEquals(0, start.executor().sequence());
+        assertEquals(0, start.executor().state().sequence());
     }
 
     /** The first start is not complete on disk, so no message has left. The unsynced part of the log is irrelevant. */
@@ -122,7 +122,7 @@ class BootTest {
             replica.crash(percent);
             Boot start = startAgain();
             assertEquals(Digest.ZERO, start.incarnation().nonce());
-            assertEquals(8, start.executor().sequence(), "the newest checkpoint");
+            assertEquals(8, start.executor().state().sequence(), "the newest checkpoint");
             assertTrue(start.snapshot().isPresent());
             replica.start(Durability.DURABLE);
             group.pass(100_000);
@@ -146,7 +146,7 @@ class BootTest {
         Digest head = replica.chainHead();
         rot(newest(SNAPSHOT));
         Boot start = startAgain();
-        assertEquals(12, start.executor().sequence());
+        assertEquals(12, start.executor().state().sequence());
         assertEquals(Digest.ZERO, start.incarnation().nonce());
         replica.start(Durability.DURABLE);
         group.pass(100_000);
@@ -179,7 +179,7 @@ class BootTest {
         run(7);
         Digest head = replica.chainHead();
         files(SNAPSHOT).forEach(replica.disk::delete);
-        assertEquals(0, startAgain().executor().sequence());
+        assertEquals(0, startAgain().executor().state().sequence());
         replica.start(Durability.DURABLE);
         group.pass(100_000);
         assertEquals(head, replica.chainHead());
@@ -292,13 +292,13 @@ class BootTest {
             replica.disk.files().forEach(replica.disk::delete);
             begun().checkpoint(snapshot);
             Boot start = startAgain();
-            assertEquals(0, start.executor().sequence());
+            assertEquals(0, start.executor().state().sequence());
             assertEquals(Optional.empty(), start.snapshot());
             assertEquals(Digest.ZERO, start.incarnation().nonce(), "its log was not cut for it");
         }
         replica.disk.files().forEach(replica.disk::delete);
         begun().checkpoint(genuine);
-        assertEquals(4, startAgain().executor().sequence());
+        assertEquals(4, startAgain().executor().state().sequence());
     }
 
     @Test

@@ -68,7 +68,7 @@ class BreakerVotingTest {
     }
 
     private List<Breaker> breakersAt(int replica) {
-        return group.replica(replica).node().executor().breakers();
+        return group.replica(replica).node().executor().state().breakers();
     }
 
     private void assertAllContinue(int breakers) {
@@ -158,12 +158,12 @@ class BreakerVotingTest {
         overflowing.pass(PAUSE_MICROS);
 
         for (int id = 0; id < 4; id++) {
-            BatchExecutor state = overflowing.replica(id).node().executor();
-            assertEquals(batchesBefore + 1, state.sequence());
-            assertEquals(1, state.breakers().size());
+            BatchExecutor executor = overflowing.replica(id).node().executor();
+            assertEquals(batchesBefore + 1, executor.state().sequence());
+            assertEquals(1, executor.state().breakers().size());
             assertEquals(
-                    healthy.replica(id).node().executor().stateRoots().get("counter"),
-                    state.stateRoots().get("counter"));
+                    healthy.replica(id).node().executor().state().stateRoots().get("counter"),
+                    executor.state().stateRoots().get("counter"));
         }
     }
 

@@ -57,7 +57,7 @@ class FullBatchTest {
     }
 
     private boolean isServed(int replicaId) {
-        return group.replica(replicaId).node().executor().firstFreeOperation(victim.id()) == 2;
+        return group.replica(replicaId).node().executor().state().firstFreeOperation(victim.id()) == 2;
     }
 
     private void propose(long sequence, List<ByteString> filler) {

@@ -22,6 +22,8 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
+import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.execution.HandlerObserver;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
@@ -152,8 +154,13 @@ final class InMemoryGroup {
             };
         });
         ExecutionLimits rules = new ExecutionLimits(settings.window(), settings.checkpointInterval());
-        return at.customize.apply(new BatchExecutor(genesis, check, List.of(counter), rules.withStoredBytesMax(1 << 30))
-                .asRelease(at.release)
+        ExecutorOptions.Builder options =
+                ExecutorOptions.preset(rules.withStoredBytesMax(1 << 30)).asRelease(at.release);
+        return new BatchExecutor(
+                        genesis,
+                        check,
+                        List.of(counter),
+                        at.customize.apply(options).build())
                 .observedBy(new HandlerObserver() {
                     @Override
                     public void entered(Optional<Breaker> run, Supplier<String> description) {
@@ -165,7 +172,7 @@ final class InMemoryGroup {
                             throw new StackOverflowError();
                         }
                     }
-                }));
+                });
     }
 
     /** A client sends this number of operations to all running replicas, each in its own envelope. */
@@ -259,7 +266,7 @@ final class InMemoryGroup {
     }
 
     /** One replica, with a record of its effects. */
-    final class Node implements ReplicaIo {
+    final class Node implements ReplicaIo, ReplicaListener {
         final int number;
         TestStorage disk = new TestStorage();
         Optional<ReplicaNode> node = Optional.empty();
@@ -275,7 +282,7 @@ final class InMemoryGroup {
         /** Whether an install cuts it off, as a long one does. */
         boolean isCutOffByInstall;
 
-        UnaryOperator<BatchExecutor> customize = UnaryOperator.identity();
+        UnaryOperator<ExecutorOptions.Builder> customize = UnaryOperator.identity();
         /** The release of its next start. Replicas of different releases do not hear each other. */
         int release = Release.NUMBER;
 
@@ -326,7 +333,7 @@ final class InMemoryGroup {
                     settings,
                     TRANSFER,
                     () -> newExecutor(this),
-                    executor -> new BatchValidation(new CheckedEnvelopes(check), executor));
+                    state -> new BatchValidation(new CheckedEnvelopes(check), state));
         }
 
         LogSettings log() {
@@ -360,7 +367,7 @@ final class InMemoryGroup {
 
         private void boot(Durability durability) {
             Boot start = read(durability).orElseThrow();
-            node = Optional.of(new ReplicaNode(config(), this, start));
+            node = Optional.of(new ReplicaNode(config(), this, this, start));
             node().start(nowMicros);
         }
 
@@ -372,11 +379,11 @@ final class InMemoryGroup {
         }
 
         long sequence() {
-            return node().executor().sequence();
+            return node().executor().state().sequence();
         }
 
         Digest chainHead() {
-            return node().executor().chainHead();
+            return node().executor().state().chainHead();
         }
 
         private boolean syncIfAsked() {
@@ -477,13 +484,13 @@ final class InMemoryGroup {
         }
 
         @Override
-        public void restored(BatchExecutor state) {
+        public void restored(GroupState state) {
             restored.add(state.sequence());
             isCutOff |= isCutOffByInstall;
         }
 
         @Override
-        public void report(Evidence evidence) {
+        public void report(Evidence evidence, Membership known) {
             throw new AssertionError("no replica is faulty here: " + evidence);
         }
 

@@ -49,7 +49,8 @@ class LaggardProperties {
         load(group, 2 * CHECKPOINT_INTERVAL);
         assertTrue(isLevel(group), "and it stays so");
         long first = laggard.restored.get(0);
-        assertTrue(laggard.node().executor().sequence() > first + 2L * CHECKPOINT_INTERVAL, "the first came late");
+        assertTrue(
+                laggard.node().executor().state().sequence() > first + 2L * CHECKPOINT_INTERVAL, "the first came late");
         assertTrue(first <= healed, "and is the one that there was when it began");
         assertEquals(List.copyOf(new TreeSet<>(laggard.restored)), laggard.restored);
         assertEquals(List.of(), List.copyOf(laggard.suspects));

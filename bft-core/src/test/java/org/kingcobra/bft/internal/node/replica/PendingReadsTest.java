@@ -11,20 +11,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.PartyTimeMeter;
-import org.kingcobra.bft.internal.execution.RequestMeter;
+import org.kingcobra.bft.internal.execution.GroupState;
+import org.kingcobra.bft.internal.execution.TimedReplica;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.Service;
@@ -74,8 +75,11 @@ class PendingReadsTest {
                 }
             })));
     private final PendingReads reads = new PendingReads(
-            () -> executor,
-            () -> Optional.of(new ReadMark(0, Math.max(accepted, executor.sequence()), executor.sequence())),
+            executor::state,
+            () -> Optional.of(new ReadMark(
+                    0,
+                    Math.max(accepted, executor.state().sequence()),
+                    executor.state().sequence())),
             HOLD_MICROS);
     private final List<Integer> answered = new ArrayList<>();
 
@@ -102,7 +106,7 @@ class PendingReadsTest {
     }
 
     private void execute(long nowMicros) {
-        executor.apply(new DecidedBatch(executor.sequence() + 1, List.of()));
+        executor.apply(new DecidedBatch(executor.state().sequence() + 1, List.of()));
         reads.settle(nowMicros);
     }
 
@@ -228,7 +232,7 @@ class PendingReadsTest {
     @Test
     void theKeysOfOnePartyDisplaceNoReadOfAnother() {
         ServiceHarness group = ServiceHarness.ofParties(List.of("acme", "delta"), 2);
-        BatchExecutor state = group.unwrap(BatchExecutor.class);
+        GroupState state = group.unwrap(BatchExecutor.class).state();
         PendingReads held = new PendingReads(
                 () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), HOLD_MICROS);
         List<Identity> keys = IntStream.range(0, 71)
@@ -250,17 +254,21 @@ class PendingReadsTest {
     record Count(long steps) implements Query<Long> {}
 
     private static ServiceHarness counters() {
-        return ServiceHarness.ofParties(PARTIES, 3, Services.mount("costly", service -> {
+        return ServiceHarness.ofParties(PARTIES, 3, costly());
+    }
+
+    private static Mount costly() {
+        return Services.mount("costly", service -> {
             service.query(Count.class, count -> {
                 service.spend(count.steps());
                 return 0L;
             });
             return service;
-        }));
+        });
     }
 
     private static PendingReads readsOf(ServiceHarness group) {
-        BatchExecutor state = group.unwrap(BatchExecutor.class);
+        GroupState state = group.unwrap(BatchExecutor.class).state();
         return new PendingReads(
                 () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), 500_000);
     }
@@ -332,9 +340,8 @@ class PendingReadsTest {
     void aPartysCostlyReadsTakeAnEqualPartOfTheTimeWhileOthersAreActive(
             int others, boolean sendCommands, int expected) {
         ServiceHarness group = counters();
-        PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
-        BatchExecutor state = group.unwrap(BatchExecutor.class).meteredBy(new RequestMeter(time, List.of()));
-        assertTrue(time.totals(state).isEmpty());
+        TimedReplica replica = new TimedReplica(group, IdempotencyService.mount(), costly());
+        GroupState state = replica.state();
         PendingReads held = new PendingReads(
                 () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), 500_000);
         List<ClientId> keys =
@@ -354,7 +361,7 @@ class PendingReadsTest {
         assertEquals(sendCommands ? 0 : 25 * others, Collections.frequency(answered, 0), others);
         assertEquals(
                 Duration.ofNanos(Collections.frequency(answered, 2_000_000)),
-                time.totals(state).get("delta"));
+                replica.totals().get("delta"));
     }
 
     private PendingReads.ReadRequest count(ClientId key, int steps) {

@@ -22,14 +22,17 @@ class ReleaseCheckTest {
     private final InMemoryGroup.Node replica = group.replica(0);
 
     private void start(int release) {
-        replica.customize = executor -> executor.onJava(release, /* isShared= */ false);
+        replica.customize = options -> options.onJava(release, /* isShared= */ false);
         replica.start(Durability.DURABLE);
     }
 
     private void submit(ByteString command) {
         replica.rejoin(
                 command,
-                replica.node().executor().firstFreeOperation(group.identity(0).id()));
+                replica.node()
+                        .executor()
+                        .state()
+                        .firstFreeOperation(group.identity(0).id()));
         group.pass(1_000_000);
     }
 
@@ -56,7 +59,7 @@ class ReleaseCheckTest {
     void theOldReleaseAnswersNoQueryOnTheStateOfTheChange() {
         InMemoryGroup four = new InMemoryGroup(4, InMemoryGroup.SETTINGS.withWindow(2, 16));
         for (int id = 0; id < 4; id++) {
-            four.replica(id).customize = executor -> executor.onJava(25, /* isShared= */ false);
+            four.replica(id).customize = options -> options.onJava(25, /* isShared= */ false);
             four.replica(id).start(Durability.DURABLE);
         }
         submitAtEach(four, four.replica(0).node().executor().announcement());
@@ -78,7 +81,10 @@ class ReleaseCheckTest {
             InMemoryGroup.Node each = four.replica(id);
             each.rejoin(
                     command,
-                    each.node().executor().firstFreeOperation(four.identity(id).id()));
+                    each.node()
+                            .executor()
+                            .state()
+                            .firstFreeOperation(four.identity(id).id()));
         }
     }
 

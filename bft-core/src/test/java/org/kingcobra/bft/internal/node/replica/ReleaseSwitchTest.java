@@ -41,7 +41,7 @@ class ReleaseSwitchTest {
         for (InMemoryGroup.Node each : replicas) {
             each.stops = Optional.of(stops);
             each.customize =
-                    executor -> executor.onJava(JAVA, /* isShared= */ false).startingAt(new Release.Start(release, 0));
+                    options -> options.onJava(JAVA, /* isShared= */ false).startingAt(new Release.Start(release, 0));
             each.release = release;
         }
         replicas.forEach(each -> each.start(Durability.DURABLE));
@@ -55,6 +55,7 @@ class ReleaseSwitchTest {
             each.node.ifPresent(running -> each.rejoin(
                     command,
                     running.executor()
+                            .state()
                             .firstFreeOperation(group.identity(each.number).id())));
         }
         group.pass(1_000_000);
@@ -121,14 +122,14 @@ class ReleaseSwitchTest {
         orderSwitchFrom(old);
         replicas.forEach(each -> restart(each, old + 1));
         group.ask(2);
-        var roots = group.replica(0).node().executor().stateRoots();
+        var roots = group.replica(0).node().executor().state().stateRoots();
         long sequence = group.replica(0).sequence();
 
         replicas.forEach(each -> each.crash(100));
         restart(group.replica(0), old + 1);
 
         assertEquals(sequence, group.replica(0).sequence());
-        assertEquals(roots, group.replica(0).node().executor().stateRoots());
+        assertEquals(roots, group.replica(0).node().executor().state().stateRoots());
     }
 
     @ParameterizedTest

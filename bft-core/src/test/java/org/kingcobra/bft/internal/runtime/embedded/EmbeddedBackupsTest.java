@@ -92,10 +92,10 @@ class EmbeddedBackupsTest {
 
         StoredGroup.Restored state = new StoredGroup(file).restoreCertified(List.of(Chronicle.MOUNT));
 
-        assertEquals(backup.sequence(), state.executor().sequence());
+        assertEquals(backup.sequence(), state.executor().state().sequence());
         assertEquals(
                 List.of("line 0", "line 1"),
-                state.executor().service(Chronicle.class).lines());
+                state.executor().state().service(Chronicle.class).lines());
     }
 
     private Backups.Recovery recover(Mount... mounts) throws IOException {
@@ -172,7 +172,7 @@ class EmbeddedBackupsTest {
 
         assertEquals(
                 List.of("line 0", "line 1", "line 2"),
-                state.executor().service(Chronicle.class).lines());
+                state.executor().state().service(Chronicle.class).lines());
         assertTrue(state.warnings().toString().contains(file + " knows of batches up to"), state.warnings()::toString);
     }
 
@@ -191,7 +191,8 @@ class EmbeddedBackupsTest {
         StoredGroup.Restored both =
                 new StoredGroup(halves, Optional.empty(), Optional.empty()).restore(List.of(Chronicle.MOUNT));
 
-        assertEquals(real.executor().chainHead(), both.executor().chainHead());
+        assertEquals(
+                real.executor().state().chainHead(), both.executor().state().chainHead());
     }
 
     @Test
@@ -206,7 +207,7 @@ class EmbeddedBackupsTest {
 
         assertEquals(
                 List.of("only in the second folder"),
-                state.executor().service(Chronicle.class).lines());
+                state.executor().state().service(Chronicle.class).lines());
         assertTrue(state.warnings().toString().contains(old.resolve("replica-0") + ": "), state.warnings()::toString);
     }
 
@@ -365,7 +366,8 @@ class EmbeddedBackupsTest {
         StoredGroup.Restored both =
                 new StoredGroup(List.of(cut, old), Optional.empty(), Optional.empty()).restore(List.of(answering("b")));
 
-        assertEquals(longer.executor().sequence(), both.executor().sequence());
+        assertEquals(
+                longer.executor().state().sequence(), both.executor().state().sequence());
         assertEquals(
                 new StoredGroup(cut).sequence(),
                 both.contents().snapshot().orElseThrow().sequence());
@@ -376,7 +378,8 @@ class EmbeddedBackupsTest {
                 new BackupFile.Contents(Optional.empty(), longer.contents().decisions(), List.of());
         BackupFile.write(bare, longer.group(), longer, batches);
         both = new StoredGroup(List.of(cut, bare), Optional.empty(), Optional.empty()).restore(release);
-        assertEquals(longer.executor().chainHead(), both.executor().chainHead());
+        assertEquals(
+                longer.executor().state().chainHead(), both.executor().state().chainHead());
     }
 
     @Test

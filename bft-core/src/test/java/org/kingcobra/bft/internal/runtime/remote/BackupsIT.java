@@ -200,7 +200,7 @@ class BackupsIT {
     private Path relabeled(Path backup) throws Exception {
         StoredGroup.Restored old = new StoredGroup(backup).restore(List.of(Chronicle.MOUNT));
         List<Message.Decided> decisions = new ArrayList<>(old.contents().decisions());
-        while (decisions.size() < old.executor().sequence()) {
+        while (decisions.size() < old.executor().state().sequence()) {
             decisions.add(0, decisions.get(0));
         }
         var contents = new BackupFile.Contents(Optional.empty(), decisions, List.of());
@@ -220,8 +220,8 @@ class BackupsIT {
         Membership voters =
                 Membership.first(old.group().chain(), Ed25519.fastest()).inHistory(old.historyId());
         List<Message.Decided> decisions = new ArrayList<>(old.contents().decisions());
-        for (long next = old.executor().sequence() + 1; next <= last; next++) {
-            Membership now = voters.numbered(old.executor().membership().id());
+        for (long next = old.executor().state().sequence() + 1; next <= last; next++) {
+            Membership now = voters.numbered(old.executor().state().membership().id());
             Slot slot = now.slot(0, next);
             SortedMap<Integer, ByteString> votes = new TreeMap<>();
             IntStream.range(0, 3)
@@ -266,7 +266,8 @@ class BackupsIT {
         StoredGroup.Restored state = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
 
         assertTrue(state.contents().snapshot().orElseThrow().state().pages().size() > pagesInOneIndexChunk);
-        assertEquals(lines, state.executor().service(Chronicle.class).lines().size());
+        assertEquals(
+                lines, state.executor().state().service(Chronicle.class).lines().size());
     }
 
     @Test

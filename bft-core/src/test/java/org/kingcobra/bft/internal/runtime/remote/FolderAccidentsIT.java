@@ -195,6 +195,7 @@ class FolderAccidentsIT {
                             return trueLines(new StoredGroup(List.of(replica(id)), record, Optional.empty())
                                     .restore(List.of(Chronicle.MOUNT))
                                     .executor()
+                                    .state()
                                     .service(Chronicle.class)
                                     .lines());
                         } catch (IOException | MalformedStateException e) {

@@ -79,6 +79,7 @@ class HistoriesIT {
         return new StoredGroup(replica)
                 .restore(List.of(Chronicle.MOUNT))
                 .executor()
+                .state()
                 .service(Chronicle.class)
                 .lines();
     }

@@ -214,7 +214,10 @@ class PartiesIT {
         party("b").transferTo(renewed, proofs);
 
         ChronicleGroup.await(() -> IntStream.range(0, 4)
-                .allMatch(id -> group.server(id).endpoint.replica.inspect(state -> !state.permits(key("b").id()))));
+                .allMatch(id -> group.server(id)
+                        .endpoint
+                        .replica
+                        .inspect(executor -> !executor.state().permits(key("b").id()))));
 
         ClientId puppet = key("puppet").id();
         List.of("c2", "d2", "d2")
