@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.schema.Plan.Slot;
@@ -44,6 +46,15 @@ final class CompiledRecord {
     private static final MethodType WRITER = methodType(void.class, ValueWriter.class, Object.class);
     private static final MethodType GETTER = methodType(Object.class, int.class, Object.class);
     private static final MethodType CREATOR = methodType(Object.class, Object[].class);
+
+    /** The references are weak, because a record's class may outlive this library. */
+    private static final ClassValue<AtomicReference<WeakReference<CompiledRecord>>> BY_CLASS =
+            new ClassValue<>() {
+                @Override
+                protected AtomicReference<WeakReference<CompiledRecord>> computeValue(Class<?> record) {
+                    return new AtomicReference<>();
+                }
+            };
 
     private final MethodHandle writer;
     private final MethodHandle reader;
@@ -73,8 +84,28 @@ final class CompiledRecord {
         creator = skippingNull(lookup, creator(lookup, plan).asType(CREATOR));
     }
 
-    /** Compiles a record, and lets the JDK generate its classes now instead of within a handler. It runs none of the record's code. */
+    /**
+     * The compiled form of a record. Without type arguments, a record has an equal plan within every codec, so they share
+     * one. The JIT compiler would otherwise have to optimize it again for each key, value and request that holds it.
+     */
     static CompiledRecord of(Plan plan) {
+        if (plan.type.getTypeParameters().length > 0) {
+            return compile(plan);
+        }
+        AtomicReference<WeakReference<CompiledRecord>> shared = BY_CLASS.get(plan.type);
+        synchronized (shared) { // The replicas of a process all get here after the same batch.
+            WeakReference<CompiledRecord> known = shared.get();
+            CompiledRecord compiled = known == null ? null : known.get();
+            if (compiled == null) {
+                compiled = compile(plan);
+                shared.set(new WeakReference<>(compiled));
+            }
+            return compiled;
+        }
+    }
+
+    /** Compiles a record, and lets the JDK generate its classes now instead of within a handler. It runs none of the record's code. */
+    private static CompiledRecord compile(Plan plan) {
         try {
             CompiledRecord compiled = new CompiledRecord(plan);
             for (int i = 0; i < WARM_UP_CALLS; i++) {

@@ -133,6 +133,14 @@ final class Shapes {
             NavigableMap.class,
             Container.SORTED_MAP);
 
+    /** The JDK generates a class for each {@link Method} that is called often, so all codecs use the same accessors. */
+    private static final ClassValue<List<RecordComponent>> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected List<RecordComponent> computeValue(Class<?> record) {
+            return List.of(record.getRecordComponents());
+        }
+    };
+
     private final Map<TypeToken<?>, Shape> known = new LinkedHashMap<>();
     private int newestVersion = 1;
 
@@ -341,7 +349,7 @@ final class Shapes {
 
     private Struct struct(TypeToken<?> token) {
         Class<?> raw = token.getRawType();
-        RecordComponent[] components = raw.getRecordComponents();
+        List<RecordComponent> components = COMPONENTS.get(raw);
         List<Field> fields = new ArrayList<>();
         List<Field> view = Collections.unmodifiableList(fields);
         Constructor<?> constructor = canonicalConstructor(raw);
