@@ -8,6 +8,7 @@ import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -94,7 +95,11 @@ public final class Arbiter {
      * @throws ClientException if the group does not answer
      */
     public Client.Subscription start() {
-        Client.Subscription voting = turns.start(CaseTurnRunner.RETRY_TIMER);
+        return start(CaseTurnRunner.RETRY_TIMER);
+    }
+
+    Client.Subscription start(Executor retryTimer) {
+        Client.Subscription voting = turns.start(retryTimer);
         AtomicBoolean isStopped = new AtomicBoolean();
         attendHourly(isStopped);
         return () -> {
