@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import static com.google.common.base.Preconditions.checkState;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.court.CourtFixture.HONEST;
@@ -91,9 +92,7 @@ class BackgroundArbiterTest {
     void retriesReachTurnsBeyondTheFirstPage() {
         AtomicBoolean isRepaired = new AtomicBoolean();
         start(matter -> {
-            if (!isRepaired.get()) {
-                throw new IllegalStateException("the judge is down");
-            }
+            checkState(isRepaired.get(), "the judge is down");
             return HONEST.judge(matter);
         });
         List<Long> numbers = Stream.generate(this::contestedCase)
@@ -104,5 +103,18 @@ class BackgroundArbiterTest {
         assertTrue(IntStream.range(0, 100).anyMatch(_ -> !retries.fire()), "the retries end");
         court.run();
         assertUpheld(numbers);
+    }
+
+    @Test
+    void aFullPageOfFailingCasesHidesNoLaterOne() {
+        AtomicBoolean isRepaired = new AtomicBoolean();
+        start(matter -> {
+            checkState(isRepaired.get(), "the judge is down");
+            return HONEST.judge(matter);
+        });
+        IntStream.range(0, CourtLimits.LISTED_CASES).forEach(_ -> contestedCase());
+        isRepaired.set(true);
+
+        assertTrue(court.openCase(contestedCase()).hasSealed(identity.id()));
     }
 }

@@ -48,13 +48,12 @@ final class CompiledRecord {
     private static final MethodType CREATOR = methodType(Object.class, Object[].class);
 
     /** The references are weak, because a record's class may outlive this library. */
-    private static final ClassValue<AtomicReference<WeakReference<CompiledRecord>>> BY_CLASS =
-            new ClassValue<>() {
-                @Override
-                protected AtomicReference<WeakReference<CompiledRecord>> computeValue(Class<?> record) {
-                    return new AtomicReference<>();
-                }
-            };
+    private static final ClassValue<AtomicReference<WeakReference<CompiledRecord>>> BY_CLASS = new ClassValue<>() {
+        @Override
+        protected AtomicReference<WeakReference<CompiledRecord>> computeValue(Class<?> record) {
+            return new AtomicReference<>();
+        }
+    };
 
     private final MethodHandle writer;
     private final MethodHandle reader;
