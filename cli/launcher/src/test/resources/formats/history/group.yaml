@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 1a62aa59d0ad60d506ba6f177229f582fc78218ce52d9f5b2ad0e21a1a98cb01
+group: 1d776f627129e67cc664bfaa4fd13e33112f54a8c200439563ef5f477d06c98b
 replicas:
-  0: localhost:11501
+  0: localhost:27501
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: f75fe039b57958aa03e94d09faf42d4f7a43aae3ce2306d36880d104de203e9d
-  authority: 5b2dc89bcf7bf3c47dcf9d65e647687520c199e71b72608550185d3cdb394721
+  nonce: 05e6785bf34284b02ef7e44b088ca4617a43aae3ce2306d36880d104de203e9d
+  authority: 7df15f908cd07835517bbb67bc11ec9db7b310c847624dd34fc382168cec1821
   keys:
-    0: ea9b2d3c8d41ba6dd0aa5ab1a9b191287cf91428d392caa7bf6d5ac5fbeb8f14
+    0: f5bdc6821ffeb908f11254b64273017ceba57735a63f53b8f6eed8470565701b
   parties: acme
   operators: acme
 rules:

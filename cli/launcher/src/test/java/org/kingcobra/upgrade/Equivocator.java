@@ -28,10 +28,13 @@ public final class Equivocator {
         GroupConfig config = GroupConfig.load(Path.of(arguments[0]));
         int replica = Integer.parseInt(arguments[1]);
         Identity key = config.identity("replica");
-        Membership voters = Membership.first(config.chain(), Ed25519.fastest()).inHistory(config.historyId().orElseThrow());
+        Membership voters = Membership.first(config.chain(), Ed25519.fastest())
+                .inHistory(config.historyId().orElseThrow());
         Function<Digest, Vote> vote = batch -> voters.sign(replica, key, SignedKind.ACCEPT, voters.slot(0, 1), batch);
-        Evidence votes = new Evidence.Equivocation(vote.apply(Digest.ZERO), vote.apply(config.chain().groupId()));
-        try (Client party = Clients.connect(config, config.identity(config.partyKeyName().orElseThrow()))) {
+        Evidence votes = new Evidence.Equivocation(
+                vote.apply(Digest.ZERO), vote.apply(config.chain().groupId()));
+        try (Client party =
+                Clients.connect(config, config.identity(config.partyKeyName().orElseThrow()))) {
             Reply reply = UntypedClient.untyped(party)
                     .execute(CoreRequests.TAG, CoreRequests.accuseOfVotes(MessageCodec.encode(votes, voters)));
             checkState(reply.isDone(), reply);

@@ -172,7 +172,9 @@ record FixtureSet(int number, Path folder) {
         assertContains("replica 3 of delta voted twice", listed.toString());
         assertFalse(Files.exists(proofs.resolve("conviction-2.cbor")), listed::toString);
         // After a recovery, the proof is a receipt of the old conviction.
-        assertContains("replica 3 of delta", Ascii.toLowerCase(commandLine.succeed("verify", proofs.resolve(PROOF), group.config("acme"))));
+        assertContains(
+                "replica 3 of delta",
+                Ascii.toLowerCase(commandLine.succeed("verify", proofs.resolve(PROOF), group.config("acme"))));
     }
 
     static void assertNobodyIsConvicted(ReleaseJvm commandLine, String config) {

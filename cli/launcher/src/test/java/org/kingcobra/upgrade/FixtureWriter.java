@@ -258,7 +258,10 @@ final class FixtureWriter {
         Matcher line = Pattern.compile("history: [0-9a-f]{64}").matcher(status);
         assertTrue(line.find(), status);
         for (String party : PARTIES) {
-            Files.write(group.folder(party).resolve(GroupConfig.FILE_NAME), List.of(line.group()), StandardOpenOption.APPEND);
+            Files.write(
+                    group.folder(party).resolve(GroupConfig.FILE_NAME),
+                    List.of(line.group()),
+                    StandardOpenOption.APPEND);
         }
     }
 
@@ -276,7 +279,8 @@ final class FixtureWriter {
         try (ReleaseJvm jvm = ReleaseJvm.ofThisBuild();
                 PartyGroup group = new PartyGroup(set.resolve("halted"), set.service())) {
             group.start(jvm);
-            jvm.succeed(ReleaseJvm.program(Equivocator.class), group.folder("delta").resolve(GroupConfig.FILE_NAME), 3);
+            jvm.succeed(
+                    ReleaseJvm.program(Equivocator.class), group.folder("delta").resolve(GroupConfig.FILE_NAME), 3);
             set.assertConvictionIsProven(jvm, group, set.resolve("proofs"));
             jvm.succeed("backup", group.config("acme"), "--out", set.resolve("group.backup"));
             group.halt(jvm, Release.NUMBER + 1);
