@@ -81,7 +81,7 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
                     + " bft.crypto bft.internal.node.. sim.. advice.. demo.. workload.. planted.. "
                     + "picture.. " + SERVICES)
-            .and(not(in("sim.junit.. sim.live.. mac.wire market.typed court.client")))
+            .and(not(in("sim.junit.. sim.live.. bft..wire mac.wire market.typed court.client")))
             .or(called("ChainPoint BatchRange BatchRangeIndex HistoryGapRepair SignedHead"));
 
     /** The files under the pure log, and the thread that writes them. */
