@@ -63,7 +63,6 @@ public final class BothPaths<T> {
     }
 
     /** Empty for a refusal. Any other exception fails the test. */
-    /** The value of a request that the codec accepts. */
     public static <T> Optional<T> accepted(RecordCodec<T> codec, ByteString bytes, int version) {
         try {
             return Optional.of(codec.decodeCanonical(bytes, version));
