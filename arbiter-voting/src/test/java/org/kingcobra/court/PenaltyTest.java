@@ -243,6 +243,20 @@ class PenaltyTest {
     }
 
     @Test
+    void anOfferWithoutAWarrantyKeepsTheLimitOfTheOpenOrders() {
+        seller.stop();
+        seller.client.call(new RegisterOffer(GOODS, "goods", PRICE, 0, Optional.empty()).withLossMax(30));
+        RequestId first = rival.order(seller);
+        RequestId second = rival.order(seller);
+        seller.reply(first, POOR);
+
+        seller.client.call(new RegisterOffer(GOODS, "free", 0, 0, Optional.empty()));
+        assertRefused(MarketStatus.WARRANTY_NOT_COVERED, seller.client, new Deliver(second, "poor"));
+        seller.client.call(new WithdrawOffer(GOODS));
+        assertRefused(MarketStatus.WARRANTY_NOT_COVERED, seller.client, new Deliver(second, "poor"));
+    }
+
+    @Test
     void aRestartKeepsTheCountOfLostWarranties() {
         seller.stop();
         TypedMarket market = new TypedMarket(seller.client, never -> {});
