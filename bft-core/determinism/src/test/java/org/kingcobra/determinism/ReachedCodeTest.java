@@ -65,7 +65,7 @@ class ReachedCodeTest {
     void anUnsafeMethodThatNothingCallsIsNoFinding() {
         CheckedCode code = DeterminismCheck.ofObject("constant", new Constant());
 
-        assertTrue(code.hashes().containsKey(Clocks.class.getName()), code.hashes()::toString);
+        assertEquals(Set.of(Constant.class.getName(), Clocks.class.getName()), code.hashes().keySet());
     }
 
     private static final class Holder implements LongSupplier {

@@ -32,7 +32,8 @@ import org.kingcobra.testing.ChildJvm;
 /** An application in a JVM of its own, with the required dependencies of bft-core and no others. */
 class FreshProcessIT {
     private static final String REQUIRED_JARS =
-            "(bft-(core|protocol)|asm(-tree|-analysis)?|protobuf-java|guava|failureaccess|bc(prov|pkix|util)-jdk18on|slf4j-api)-\\d.*";
+            "(bft-(core|protocol|codec|storage|determinism)|asm(-tree|-analysis)?|protobuf-java|guava|failureaccess"
+                    + "|bc(prov|pkix|util)-jdk18on|slf4j-api)-\\d.*";
 
     @Test
     void groupsStartWithTheRequiredDependenciesAloneAndLeaveNothing(@TempDir Path folder) throws Exception {
