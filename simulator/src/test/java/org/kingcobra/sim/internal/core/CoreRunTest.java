@@ -16,6 +16,9 @@ import org.kingcobra.sim.scenario.Scenario;
 
 /** The planted bugs show that these schedules can fail. */
 class CoreRunTest {
+    /** It saves several hundred runs. If the generator changes, the search below still finds that refusal. */
+    private static final long SEED_OF_THE_RAREST_REFUSAL = 787;
+
     private static SimReport clean(long seed) {
         return clean(Simulation.generate(seed, 4, CoreWorkload.NAME));
     }
@@ -51,6 +54,7 @@ class CoreRunTest {
     void theActorsMeetEveryRefusalAndTheExecutorFollowsTheModel() {
         Set<String> unfired = new TreeSet<>(
                 Stream.of(CoreRefusal.values()).map(CoreRefusal::name).toList());
+        unfired.removeAll(clean(SEED_OF_THE_RAREST_REFUSAL).marks().refusals());
         for (long seed = 0; seed < 1_000 && (seed < 50 || !unfired.isEmpty()); seed++) {
             unfired.removeAll(clean(seed).marks().refusals());
         }

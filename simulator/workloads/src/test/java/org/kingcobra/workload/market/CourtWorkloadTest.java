@@ -22,7 +22,8 @@ class CourtWorkloadTest {
     @Test
     void eightMembersReachEachKindOfEndARedrawAnAppealAnAlarmAndAProof() {
         ActivityCounts tally = new ActivityCounts();
-        for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
+        for (int run = 0; run < SEEDS_MAX && !hasReachedAll(tally); run++) {
+            int seed = run * 3 % SEEDS_MAX; // Seed 3 comes early, because it has the rare alarm.
             String text = "v2:4:" + seed + ":court:4.128.64.1048576.1024.1000000.250000.1000000:8.450.8.6000"
                     + ":0:within.clock20000:none";
             SimReport report = Simulation.run(Scenario.parse(text), new CourtWorkload(tally));
