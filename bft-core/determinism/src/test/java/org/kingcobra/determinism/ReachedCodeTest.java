@@ -65,7 +65,9 @@ class ReachedCodeTest {
     void anUnsafeMethodThatNothingCallsIsNoFinding() {
         CheckedCode code = DeterminismCheck.ofObject("constant", new Constant());
 
-        assertEquals(Set.of(Constant.class.getName(), Clocks.class.getName()), code.hashes().keySet());
+        assertEquals(
+                Set.of(Constant.class.getName(), Clocks.class.getName()),
+                code.hashes().keySet());
     }
 
     private static final class Holder implements LongSupplier {
