@@ -28,7 +28,7 @@ final class BatchPacing {
     /** With a shorter round trip, more batches would only slow the group. */
     private static final long PACED_ROUND_TRIP_MICROS = 8_000;
 
-    /** A round is mostly work if the round trip to a quorum and a sync each take at most this long. */
+    /** A round is mostly work if the round trip to a quorum and the sync of a vote each take at most this long. */
     static final long LOCAL_MICROS_MAX = 2_000;
 
     /** Larger batches keep the network and the disk busy, so they gain by overlapping. */
@@ -119,7 +119,7 @@ final class BatchPacing {
     private boolean isMostlyWork(long batchBytes) {
         return batchBytes <= LOCAL_BYTES_MAX
                 && state.roundTrips.hasQuorumWithin(LOCAL_MICROS_MAX)
-                && state.fsyncLatencies.ownMicros(state.nowMicros) <= LOCAL_MICROS_MAX;
+                && state.fsyncLatencies.voteDelayMicros(state.nowMicros) <= LOCAL_MICROS_MAX;
     }
 
     /**

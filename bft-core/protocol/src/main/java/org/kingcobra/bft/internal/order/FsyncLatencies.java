@@ -34,6 +34,7 @@ public final class FsyncLatencies {
     private long medianMicros;
     private long historyMicros;
     private long begunMicros = NEVER;
+    private boolean votesWait = true;
 
     FsyncLatencies(int me, OrderSettings settings, Supplier<Membership> membership, RoundTrips roundTrips) {
         this.me = me;
@@ -60,6 +61,16 @@ public final class FsyncLatencies {
     /** Sets the time that a sync of the history folder takes now. */
     public void setHistoryMicros(long micros) {
         historyMicros = micros;
+    }
+
+    /** Sets whether this replica's votes wait for their sync, which they do by default. */
+    public void setVotesWait(boolean wait) {
+        votesWait = wait;
+    }
+
+    /** The time that the disk adds to each of this replica's votes. */
+    long voteDelayMicros(long nowMicros) {
+        return votesWait ? ownMicros(nowMicros) : 0;
     }
 
     void onEcho(int from, long syncMicros) {

@@ -105,6 +105,16 @@ class BatchPacingTest {
     }
 
     @Test
+    void aSlowDiskDoesNotCountIfVotesDoNotWaitForIt() {
+        measures(0, 1, 2);
+        leader.replica.fsyncLatencies().setVotesWait(false);
+        IntStream.range(0, 3).forEach(_ -> leader.replica.fsyncLatencies().onSynced(LOCAL_MICROS_MAX + 1));
+        submit(batch("a"));
+
+        assertEquals(List.of(), submit(batch("b")));
+    }
+
+    @Test
     void aSmallBatchOverlapsOneOfManyBytes() {
         measures(0, 1, 2);
         submit(batch("a".repeat(LOCAL_BYTES_MAX + 1)));

@@ -66,6 +66,11 @@ public final class WriteBarrier {
         writeOut();
     }
 
+    /** Whether votes wait for their sync. Otherwise the log is synced in the background, or not at all. */
+    public boolean holdsVotes() {
+        return mode == LogMode.DURABLE;
+    }
+
     /** Whether the first sync is still to be confirmed. Until then no effect leaves. */
     public boolean isStarting() {
         return ready.isEmpty() || log.synced() < ready.getAsLong();
