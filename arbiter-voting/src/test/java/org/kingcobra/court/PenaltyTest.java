@@ -205,7 +205,7 @@ class PenaltyTest {
     @Test
     void serveRisksNoWarrantyWithoutALimit() {
         TypedMarket market = new TypedMarket(seller.client, never -> {});
-        assertRefusedWith("withLossMax", serve(market, PRICE));
+        assertRefusedWith("withLossMax before serve", serve(market, PRICE));
 
         serve(market, 0).orThrow().close();
         serve(market.withWarrantyPercent(0), PRICE).orThrow().close();

@@ -14,6 +14,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.CourtCommands;
@@ -190,6 +191,13 @@ public final class TypedMarket {
 
     private CompletableFuture<Answer<Client.Subscription>> offer(
             DefineType type, long price, Duration timeFrame, Seller.Handler handler, Litigant.Policy policy) {
+        if (lossMax.isEmpty() && type.terms().isDisputable() && price > 0 && !warrantyPercent.equals(Optional.of(0))) {
+            // A group that still runs release 1 would accept this offer, and keep it after its switch.
+            return CompletableFuture.completedFuture(Answer.refused(
+                    Statuses.of(MarketStatus.WARRANTY_NOT_COVERED),
+                    "the seller has no limit on its loss, so disputes could take all its money: call withLossMax before"
+                            + " serve, or pass --loss-max to sell"));
+        }
         long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
         return client.submit(new RegisterOffer(
                         type.type(), type.name(), price, micros, type.schema(), warrantyPercent, lossMax, type.sizes()))
