@@ -15,7 +15,7 @@ final class CurrencyText {
     static final int VALUES_MAX = 256;
 
     /** A currency sign such as that of the dollar, with an optional prefix, or a common code outside ISO 4217. */
-    private static final Pattern SIGN = Pattern.compile("[A-Z]{0,3}\\p{Sc}|S?FR\\.|BTC|ETH|USDT|USDC");
+    private static final Pattern SIGN = Pattern.compile("[A-Z]{0,3}\\p{Sc}|S?FR\\.|RMB|NTD|NIS|BTC|ETH|USDT|USDC");
 
     /** Words that are a currency code only by accident, such as Bob or pen. */
     private static final Pattern WORD = Pattern.compile("[A-Za-z][a-z]{2}");

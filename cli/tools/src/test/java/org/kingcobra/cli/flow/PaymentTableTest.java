@@ -121,6 +121,7 @@ class PaymentTableTest {
                 "\u20ac,US$",
                 "CHF,Fr.,\u00a3",
                 "Euro,Franken",
+                "RMB,Euro,Franken",
                 "EUR,BTC,ETH",
                 "EUR,points"
             })
