@@ -94,6 +94,9 @@ final class ModelSales {
     /** The lost warranties, which outlast an offer. */
     private final Map<Shelf, Long> losses = new LinkedHashMap<>();
 
+    /** The remaining loss limits of offers that were withdrawn with open orders. */
+    private final Map<Shelf, Long> endedLimits = new LinkedHashMap<>();
+
     /** The prices that the authority has refunded. */
     private final Map<RequestId, Long> refunds = new TreeMap<>();
 
@@ -177,10 +180,13 @@ final class ModelSales {
     }
 
     private boolean isCovered(Quotation quote, ClientId buyer) {
-        Quotation present = offers.get(quote.shelf());
         return quote.warranty() == 0
-                || (moneyMargin(quote, buyer) >= 0
-                        && (present == null || lossNeeded(quote, buyer) <= present.lossLeft()));
+                || (moneyMargin(quote, buyer) >= 0 && lossNeeded(quote, buyer) <= lossLeft(quote.shelf()));
+    }
+
+    private long lossLeft(Shelf shelf) {
+        Quotation present = offers.get(shelf);
+        return present == null ? endedLimits.getOrDefault(shelf, Long.MAX_VALUE) : present.lossLeft();
     }
 
     void offer(ClientId seller, RegisterOffer offer) {
@@ -190,13 +196,20 @@ final class ModelSales {
                 : 0;
         unless(warranty == 0 || offer.lossMax().isPresent(), MarketStatus.WARRANTY_NOT_COVERED);
         Shelf shelf = new Shelf(offer.type(), seller);
-        long lossLeft = Math.max(0, offer.lossMax().orElse(Long.MAX_VALUE) - losses.getOrDefault(shelf, 0L));
-        unless(losses.getOrDefault(shelf, 0L) == 0 || warranty <= lossLeft, MarketStatus.WARRANTY_NOT_COVERED);
+        long lost = losses.getOrDefault(shelf, 0L);
+        long lossLeft = offer.lossMax().map(max -> Math.max(0, max - lost)).orElse(lossLeft(shelf));
+        unless(lost == 0 || warranty <= lossLeft, MarketStatus.WARRANTY_NOT_COVERED);
+        journal.remove(endedLimits, shelf);
         journal.put(offers, shelf, new Quotation(shelf, offer.price(), warranty, lossLeft));
     }
 
     void withdraw(Shelf shelf) {
         unless(offers.containsKey(shelf), MarketStatus.NOT_OFFERED);
+        if (sales.values().stream()
+                .anyMatch(sale -> sale.stage() == SaleStage.ORDERED
+                        && sale.quote().shelf().equals(shelf))) {
+            journal.put(endedLimits, shelf, lossLeft(shelf));
+        }
         journal.remove(offers, shelf);
     }
 
@@ -392,6 +405,9 @@ final class ModelSales {
                     offer.shelf(),
                     new Quotation(
                             offer.shelf(), offer.price(), offer.warranty(), Math.max(0, offer.lossLeft() - lost)));
+        } else if (endedLimits.containsKey(sale.quote().shelf())) {
+            Shelf shelf = sale.quote().shelf();
+            journal.put(endedLimits, shelf, Math.max(0, lossLeft(shelf) - lost));
         }
         return lost;
     }
