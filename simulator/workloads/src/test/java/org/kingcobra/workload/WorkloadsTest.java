@@ -124,6 +124,23 @@ class WorkloadsTest {
         assertEquals(List.of(), Simulation.run(scenario).violations());
     }
 
+    /** A faulty replica has other results, and a link damages the CHECKPOINT of a correct one. */
+    @Test
+    @Tag("full")
+    void aDamagedCheckpointIsNoClaimOfItsSender() {
+        String text = "v2:4:612875015023112642:runaway:2.5.8.1048576.4.2000000.1000000.10000000+0.16384.0+term4"
+                + "000000:4.25.4.1090909+instances3:12000000:within.clock2000000:links,0-ever,100,300,50000"
+                + ",0,1000+byz,1,0-ever,SILENT_REPLIER+links,2702664-3002628,1000,30000,0,100000,10000+skew"
+                + ",1,4703390-4704406,-217252,361710+skew,0,8427193-13665042,449055,1030353+links,3935669-3"
+                + "935756,0,100,0,500000,100000+skew,3,2487620-2488303,138478,316674+links,7949213-7961039,"
+                + "1000,100,0,0,0+pause,0,7949720-8106845+links,10431342-11649419,0,30000,100000,100000,100"
+                + "00+skew,0,10428110-10432318,-90327,738402+pause,0,2487725-2497460+links,10051221-1470230"
+                + "8,10000,100,0,100000,100000+skew,2,6587754-22844233,0,31536000000000+skew,1,6587754-1037"
+                + "6066,0,31536000000000";
+
+        assertEquals(List.of(), Simulation.run(Scenario.parse(text)).violations());
+    }
+
     /** The scenario names 100 operations. The market's clients send many more, and each batch holds one envelope. */
     @Test
     @Tag("full")

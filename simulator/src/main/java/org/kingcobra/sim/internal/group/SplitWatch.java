@@ -22,8 +22,11 @@ final class SplitWatch {
     private final SplitDetector detector;
     private final Map<Integer, ClientId> keys = new TreeMap<>();
 
-    /** The peers that have made a claim while they were Byzantine. More than f of them may cause a false report. */
-    private final Set<Integer> byzantine = new TreeSet<>();
+    /**
+     * The peers that have made a claim while they were Byzantine, or over a link that damages messages, which TLS would
+     * not deliver. More than f of them may cause a false report.
+     */
+    private final Set<Integer> unreliable = new TreeSet<>();
 
     private boolean hasReported;
 
@@ -57,11 +60,11 @@ final class SplitWatch {
                 return;
             }
         }
-        if (group.isByzantine(from)) {
-            byzantine.add(from);
+        if (group.isByzantine(from) || group.network().hasDamaged(from, replicaId)) {
+            unreliable.add(from);
         }
         GroupSize size = new GroupSize(voters.size());
-        if (!hasReported && detector.check(voters, size) && byzantine.size() <= size.f()) {
+        if (!hasReported && detector.check(voters, size) && unreliable.size() <= size.f()) {
             hasReported = true;
             group.publish(new SplitReported(
                     group.nowMicros(), replicaId, detector.lastHead().sequence()));
