@@ -209,7 +209,10 @@ public final class MessagingCommands {
         }
     }
 
-    /** Asks for the stored position of the client's subscription. It begins at the number that {@link Subscribe} has returned. */
+    /**
+     * Asks for the stored position of the client's subscription. It begins at the number that
+     * {@link MarketCommands.Subscribe} has returned.
+     */
     public record LookUpPosition(String topic) implements Query<Long> {
         public LookUpPosition {
             MarketArguments.name("topic", topic);

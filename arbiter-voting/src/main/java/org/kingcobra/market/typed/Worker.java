@@ -11,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
