@@ -124,6 +124,13 @@ class WorkloadsTest {
         assertEquals(List.of(), Simulation.run(scenario).violations());
     }
 
+    @Test
+    void clientsThatPauseForLongViolateNoLiveness() {
+        String text = "v2:4:1:register:1.2.8.1048576.4.1000000.500000.5000000:2.8.1.68000000:10000000:within:none";
+
+        assertEquals(List.of(), Simulation.run(Scenario.parse(text)).violations());
+    }
+
     /** A faulty replica has other results, and a link damages the CHECKPOINT of a correct one. */
     @Test
     @Tag("full")

@@ -34,6 +34,12 @@ public final class SimRun {
     /** The longest leader timeout, as a multiple of the first (docs/internals/protocol.md, section 8). */
     private static final int TIMEOUT_FACTOR_MAX = 64;
 
+    /** Pauses up to this multiple of the phase of faults are a small part of the time that liveness allows. */
+    private static final int PAUSES_FACTOR_MAX = 4;
+
+    /** Pauses are exponentially distributed, so one in nine million exceeds this multiple of their mean. */
+    private static final int PAUSE_OVER_MEAN_MAX = 16;
+
     private static final long CONVERGED_EVERY_MICROS = 20_000;
 
     /** Five one-way delays for a write, one to forward it, and two to fetch its batch. */
@@ -174,10 +180,16 @@ public final class SimRun {
                 + pausesMicros();
     }
 
-    /** The clients of a stretched workload go on long after the faults. Only answers gain time, so a stalled group gains none. */
+    /**
+     * The time that clients gain if their pauses outlast the faults by far, as those of a stretched workload do. Beyond one
+     * long pause, only answers gain time, so a stalled group gains none.
+     */
     private long pausesMicros() {
-        return group.workload().stretch() > 1
-                ? answeredOperations * scenario.load().thinkMicros()
+        ClientLoad load = scenario.load();
+        long plannedMicros = load.thinkMicros() * load.operationsPerClient() * 2 / (1 + load.operationsPerEnvelope());
+        long usualMicros = Math.max(scenario.healAtMicros(), scenario.settings().leaderTimeoutMicros());
+        return group.workload().stretch() > 1 || plannedMicros > PAUSES_FACTOR_MAX * usualMicros
+                ? (answeredOperations + PAUSE_OVER_MEAN_MAX) * load.thinkMicros()
                 : 0;
     }
 
