@@ -31,6 +31,7 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -243,7 +244,7 @@ public enum FuzzTarget {
         try {
             FormatSamples.executor().restore(new StateImage(page < pages.size() ? IMAGE.summary() : bytes, pages));
             return true;
-        } catch (MalformedStateException e) {
+        } catch (MalformedStateException | IncompatibleServicesException e) {
             return false;
         }
     }
