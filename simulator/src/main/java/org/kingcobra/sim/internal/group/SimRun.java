@@ -181,14 +181,17 @@ public final class SimRun {
     }
 
     /**
-     * The time that clients gain if their pauses outlast the faults by far, as those of a stretched workload do. Beyond one
-     * long pause, only answers gain time, so a stalled group gains none.
+     * The time that clients gain if their pauses outlast the faults by far. Only answers gain time, so a stalled group gains
+     * none. Another workload than a stretched one may have few answers, and also gains one long pause.
      */
     private long pausesMicros() {
         ClientLoad load = scenario.load();
+        if (group.workload().stretch() > 1) {
+            return answeredOperations * load.thinkMicros();
+        }
         long plannedMicros = load.thinkMicros() * load.operationsPerClient() * 2 / (1 + load.operationsPerEnvelope());
         long usualMicros = Math.max(scenario.healAtMicros(), scenario.settings().leaderTimeoutMicros());
-        return group.workload().stretch() > 1 || plannedMicros > PAUSES_FACTOR_MAX * usualMicros
+        return plannedMicros > PAUSES_FACTOR_MAX * usualMicros
                 ? (answeredOperations + PAUSE_OVER_MEAN_MAX) * load.thinkMicros()
                 : 0;
     }
