@@ -15,6 +15,9 @@
 
     <properties>
         <module.name>org.kingcobra.bft.codec</module.name>
+        <!-- Reflection generates a class for each method that is called often. A test that measures the allocation of
+             one call would sometimes count those 100 KB or more. -->
+        <test.jvm.reflection>-Djava.lang.invoke.MethodHandle.CUSTOMIZE_THRESHOLD=-1</test.jvm.reflection>
     </properties>
 
     <dependencies>

@@ -17,9 +17,6 @@
         <module.name>org.kingcobra.launcher</module.name>
         <!-- The command line brings Logback, and SLF4J warns about a second provider. -->
         <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
-        <!-- From JDK 18 on, reflection generates a class for each method that is called often. A test that measures the
-             allocation of one call would sometimes count those 100 KB or more. -->
-        <test.jvm.reflection>-Djava.lang.invoke.MethodHandle.CUSTOMIZE_THRESHOLD=-1</test.jvm.reflection>
         <!-- this module is not published -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

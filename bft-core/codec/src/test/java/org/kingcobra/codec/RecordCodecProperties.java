@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -285,7 +286,25 @@ class RecordCodecProperties {
         assertTrue(allocated < 100_000, allocated + " bytes");
     }
 
-    /** On JDK 18 and later, this requires the JVM option {@code test.jvm.reflection} from this module's POM. */
+    private record Measured(String text, long count) {}
+
+    /** Without the JVM option, the JDK generates a class after 127 calls, which a property measures only by chance. */
+    @Example
+    void aMeasuredAllocationIncludesNoClassThatTheJdkGenerates() {
+        RecordCodec<Measured> codec = RecordCodec.of(Measured.class);
+        ByteString bytes = codec.encode(new Measured("a", 1));
+        BooleanSupplier decode = () -> BothPaths.accepted(codec, bytes, 1).isPresent();
+        assertTrue(decode.getAsBoolean());
+
+        long most = LongStream.generate(() -> allocatedBytes(decode))
+                .limit(1_000)
+                .max()
+                .orElseThrow();
+
+        assertTrue(most < 5_000, most + " bytes. Set the JVM option test.jvm.reflection from this module's POM.");
+    }
+
+    /** This requires the JVM option {@code test.jvm.reflection} from this module's POM. */
     static long allocatedBytes(BooleanSupplier work) {
         com.sun.management.ThreadMXBean threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
