@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.crypto.KeyFiles;
 import org.kingcobra.bft.internal.signer.AgentIdentity;
+import org.kingcobra.bft.internal.text.ByteOrderMark;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.slf4j.Logger;
@@ -121,11 +122,11 @@ public record KeyFolder(Path path) {
             for (Path file : Files.isDirectory(path) ? MoreFiles.listFiles(path) : List.<Path>of()) {
                 if (file.toString().endsWith(NAME_ENDING)
                         && !String.valueOf(file.getFileName()).startsWith(".")) {
-                    String digits =
-                            Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+                    String digits = ByteOrderMark.strip(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
+                            .strip();
                     if (!digits.matches("\\p{XDigit}{64}")) {
                         throw new GroupStartException("the public key file " + file
-                                + " does not contain 64 hexadecimal digits: correct the file, or delete it");
+                                + " does not contain 64 hexadecimal digits in UTF-8: correct the file, or delete it");
                     }
                     names.put(MoreFiles.getNameWithoutExtension(file), new ClientId(ByteString.fromHex(digits)));
                 }

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import org.kingcobra.bft.internal.text.ByteOrderMark;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -68,7 +69,7 @@ record PartyDocumentText(String title, List<String> fields) {
 
     /** Mail programs and editors may add a byte order mark, blank lines, and white space around a line. */
     private static List<String> linesOf(String text) {
-        return text.substring(text.startsWith("\uFEFF") ? 1 : 0)
+        return ByteOrderMark.strip(text)
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
@@ -193,6 +194,8 @@ public final class KeyFiles {
             KeyStore store = stores.create();
             store.load(new ByteArrayInputStream(Files.readAllBytes(file)), password);
             return store;
+        } catch (NoSuchFileException e) {
+            throw new KeyFileException("there is no key file " + file + ": check the key's name and its folder", e);
         } catch (IOException e) {
             String message = e.getCause() instanceof UnrecoverableKeyException
                     ? "wrong or missing password for " + file

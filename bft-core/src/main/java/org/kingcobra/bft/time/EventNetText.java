@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.text.ByteOrderMark;
 import org.kingcobra.bft.time.CausalGraph.Edge;
 
 /**
@@ -42,8 +43,7 @@ public final class EventNetText {
         public static <T> Lines<T> parse(String text, Function<String, T> reader) {
             List<T> accepted = new ArrayList<>();
             List<Refusal> refused = new ArrayList<>();
-            Iterator<String> lines =
-                    text.substring(text.startsWith("\uFEFF") ? 1 : 0).lines().iterator();
+            Iterator<String> lines = ByteOrderMark.strip(text).lines().iterator();
             for (int number = 1; lines.hasNext(); number++) {
                 String line = lines.next().trim();
                 try {

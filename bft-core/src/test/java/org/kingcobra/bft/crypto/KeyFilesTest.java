@@ -133,7 +133,7 @@ class KeyFilesTest {
     @Test
     void theErrorNamesAFileOfAnotherFormat() throws Exception {
         Path file = directory.resolve("notes.txt");
-        refused("cannot read the PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
+        refused("there is no key file " + file, () -> KeyFiles.read(file, PASSWORD));
         Files.writeString(file, "these are no keys");
         refused("cannot read the PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
         Files.writeString(file, "");

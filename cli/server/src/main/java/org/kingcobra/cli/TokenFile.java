@@ -9,6 +9,7 @@ import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Set;
+import org.kingcobra.bft.internal.text.ByteOrderMark;
 import org.kingcobra.http.internal.AccessToken;
 
 /** Keeps the token of a gateway or a console from one start to the next, where other users cannot read it. */
@@ -31,7 +32,7 @@ public final class TokenFile {
                 throw new UsageException("every user of this machine has access to the token in " + file
                         + ": delete the file to get a new token, or run 'chmod 600' on it");
             }
-            return new AccessToken(Files.readString(file).strip());
+            return new AccessToken(ByteOrderMark.strip(Files.readString(file)).strip());
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage() + " in " + file + ", or delete the file to get a new token");
         } catch (IOException e) {

@@ -29,6 +29,16 @@ class TokenFileTest {
     }
 
     @Test
+    void anEditorOnWindowsDoesNotChangeTheToken(@TempDir Path folder) throws IOException, UsageException {
+        Path file = folder.resolve("alice.token");
+        String secret = TokenFile.readOrCreate(file).secret();
+
+        Files.writeString(file, "\uFEFF" + secret + "\r\n");
+
+        assertEquals(secret, TokenFile.readOrCreate(file).secret());
+    }
+
+    @Test
     void aFileThatIsPublicEmptyOrImpossibleIsRefused(@TempDir Path folder) throws IOException, UsageException {
         Path file = folder.resolve("alice.token");
         String secret = TokenFile.readOrCreate(file).secret();

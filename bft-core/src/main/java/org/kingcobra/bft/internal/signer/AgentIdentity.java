@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.text.ByteOrderMark;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 
@@ -39,7 +40,8 @@ public record AgentIdentity(ClientId id, Path socket) implements Identity {
      * @throws IOException if the file holds no Ed25519 public key, or the agent does not sign with it
      */
     public static Identity open(Path publicKey, Path socket) throws IOException {
-        Matcher line = Pattern.compile(TYPE + " ([A-Za-z0-9+/]{68})(\\s|$)").matcher(Files.readString(publicKey));
+        Matcher line = Pattern.compile(TYPE + " ([A-Za-z0-9+/]{68})(\\s|$)")
+                .matcher(ByteOrderMark.strip(Files.readString(publicKey)));
         if (!line.lookingAt()) {
             throw new IOException(
                     publicKey + " holds no key of the type " + TYPE + ": create one with 'ssh-keygen -t ed25519'");

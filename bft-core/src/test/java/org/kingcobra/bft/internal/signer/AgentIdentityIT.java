@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +41,9 @@ class AgentIdentityIT {
         Process agent = shell(folder, "exec ssh-agent -D -a agent").start();
         try {
             ChronicleGroup.await(() -> shell(folder, "ssh-add key").start().waitFor() == 0);
-            Identity key = AgentIdentity.open(folder.resolve("key.pub"), folder.resolve("agent"));
+            Path copied = Files.writeString(
+                    folder.resolve("copied.pub"), "\uFEFF" + Files.readString(folder.resolve("key.pub")));
+            Identity key = AgentIdentity.open(copied, folder.resolve("agent"));
             try (ReplicaGroup group =
                     Replicas.embedded(4, GroupOptions.DEFAULT.withAuthority(key.id()), IdempotencyService.mount())) {
                 GroupAuthority authority = new GroupAuthority(group.client(key));

@@ -27,6 +27,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.internal.text.ByteOrderMark;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -184,13 +185,14 @@ public final class ClientCommand extends Subcommand {
         }
     }
 
-    private static String textOf(Path file) {
+    static String textOf(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             ByteString text = ByteString.copyFrom(in.readNBytes(INPUT_BYTES_MAX + 1));
-            if (text.size() > INPUT_BYTES_MAX || !text.isValidUtf8()) {
-                throw new UsageException("invalid --input: expected at most " + INPUT_BYTES_MAX + " bytes of UTF-8");
-            }
-            return text.toStringUtf8().replaceFirst("\\r?\\n\\z", "");
+            UsageException.check(
+                    text.size() <= INPUT_BYTES_MAX, "invalid --input: expected at most " + INPUT_BYTES_MAX + " bytes");
+            UsageException.check(
+                    text.isValidUtf8(), "invalid --input: the file is not in UTF-8; save it in that encoding");
+            return ByteOrderMark.strip(text.toStringUtf8()).replaceFirst("\\r?\\n\\z", "");
         } catch (IOException e) {
             throw new UsageException("cannot read --input (" + e + "): specify a readable file");
         }
@@ -327,7 +329,7 @@ public final class ClientCommand extends Subcommand {
             case OK -> {
                 reply.text().lines().forEach(row -> out().print(row + "\n"));
                 if (verb == Verb.DISPUTE) {
-                    warn("now run await with this case's number, or you lose it if the seller contests");
+                    warn("run await with this case's number, to help select its arbiters and to see the verdict");
                 }
                 yield ExitCode.OK;
             }

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -17,6 +18,7 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.kingcobra.bft.internal.text.ByteOrderMark;
 
 /** Reads the files for TLS. Each method throws an {@link IllegalArgumentException} that names the option to check. */
 final class PemFiles {
@@ -67,7 +69,7 @@ final class PemFiles {
     }
 
     private static PrivateKey privateKey(Path file) throws IOException {
-        try (PEMParser pem = new PEMParser(Files.newBufferedReader(file))) {
+        try (PEMParser pem = new PEMParser(new StringReader(ByteOrderMark.strip(Files.readString(file))))) {
             for (Object block = pem.readObject(); block != null; block = pem.readObject()) {
                 Object content = block instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : block;
                 if (content instanceof PrivateKeyInfo key) {

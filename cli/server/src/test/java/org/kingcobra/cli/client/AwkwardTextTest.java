@@ -2,6 +2,7 @@ package org.kingcobra.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -17,12 +18,16 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
@@ -35,6 +40,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.cli.AwkwardText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.UsageException;
 import org.kingcobra.http.HttpGateway;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
@@ -126,6 +132,18 @@ class AwkwardTextTest {
         assertEquals(
                 List.of("100", "bob 10"),
                 parsed("mint", "100", "bob 10").orElseThrow().arguments());
+    }
+
+    @Test
+    void anInputFileGivesTheTextThatItsEditorShows(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("reference.txt"), "\uFEFFinvoice 9\r\n");
+        assertEquals("invoice 9", ClientCommand.textOf(file));
+
+        Files.writeString(file, "invoice 9", StandardCharsets.UTF_16);
+        assertEquals(
+                "invalid --input: the file is not in UTF-8; save it in that encoding",
+                assertThrows(UsageException.class, () -> ClientCommand.textOf(file))
+                        .getMessage());
     }
 
     @Test
