@@ -99,6 +99,18 @@ class ClassDataTest {
     }
 
     @Test
+    void anOldJavaIsRefusedByName() throws IOException {
+        write("release", "IMPLEMENTOR=\"Debian\"\nJAVA_VERSION=\"17.0.9\"\n");
+        ProcessBuilder command = new ProcessBuilder(home + "/bin/kingcobra", "version");
+        command.environment().put("JAVA_HOME", home.toString());
+        String output = Programs.run(3, command);
+        assertTrue(output.contains("is older than Java 25") && output.contains("JAVA_HOME"), output);
+
+        write("release", "JAVA_VERSION=\"25\"\n");
+        assertEquals("plain", run("version"));
+    }
+
+    @Test
     void aServerKeepsItsOptimizingCompilerAndItsNativeLibraries() throws IOException {
         write("lib/AmazonCorrettoCryptoProvider-2.jar", "native");
         write("bin/java", "#!/bin/sh\necho \"$*\"");
