@@ -338,6 +338,7 @@ class TextClientTest {
                 bob offer 1 french 20 60 -1 => INVALID expected a loss limit.*
                 bob offer 1 french 20 60 500 => OK .*
                 alice query market.ListCheapestOffers {"type":{"number":1}} => OK .*"lossLeft":"500".*
+                alice offers 1 => OK provider=bob name=french price=20 seconds=60 warranty=40 lossLeft=500
                 alice request 1 20 hello => OK .*
                 bob reply $R bonjour => OK in-escrow=20 asset=coin display="20 coin"
                 alice accept $R => OK accepted=$R
