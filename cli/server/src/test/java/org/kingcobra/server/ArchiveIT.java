@@ -29,7 +29,7 @@ import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.Programs;
 
 /** Unpacks the server's archive and runs a group with nothing else. */
-@Timeout(600)
+@Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchiveIT {
     /** Each library runs on every server, so a new one needs a decision. A new version does not. */
