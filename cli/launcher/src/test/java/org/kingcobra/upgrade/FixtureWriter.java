@@ -277,13 +277,14 @@ final class FixtureWriter {
     private void writeBackupAndHaltedGroup() throws IOException {
         FileTrees.copy(set.resolve("group"), set.resolve("halted"));
         try (ReleaseJvm jvm = ReleaseJvm.ofThisBuild();
+                ReleaseJvm next = NextRelease.build(Files.createTempDirectory(Path.of("target"), "next"));
                 PartyGroup group = new PartyGroup(set.resolve("halted"), set.service())) {
             group.start(jvm);
             jvm.succeed(
                     ReleaseJvm.program(Equivocator.class), group.folder("delta").resolve(GroupConfig.FILE_NAME), 3);
             set.assertConvictionIsProven(jvm, group, set.resolve("proofs"));
             jvm.succeed("backup", group.config("acme"), "--out", set.resolve("group.backup"));
-            group.halt(jvm, Release.NUMBER + 1);
+            group.halt(next, next.number);
         }
     }
 }

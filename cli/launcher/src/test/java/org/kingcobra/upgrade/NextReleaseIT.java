@@ -58,7 +58,7 @@ class NextReleaseIT {
         String config = found(folder, 4);
         assertARollingRestartConvictsNobody(config);
 
-        PartyGroup.awaitHalt(current.start("govern", config, "set", "release=" + next.number), replicas);
+        PartyGroup.awaitHalt(next.start("govern", config, "set", "release=" + next.number), replicas);
         start(next, config, 4);
         assertEquals(60, balanceOfBob(next, config));
 

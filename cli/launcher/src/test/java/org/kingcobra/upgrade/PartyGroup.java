@@ -104,7 +104,7 @@ final class PartyGroup implements AutoCloseable {
         return List.of("govern", config("cedar"), "approve", number.group(1));
     }
 
-    /** Halts the running group for a later release, with the command line of that release or of the group's own. */
+    /** Halts the running group for a later release, with the command line of that release. */
     void halt(ReleaseJvm commandLine, int next) {
         awaitHalt(commandLine.start(propose(commandLine, "govern", "set", "release=" + next)), replicas);
     }

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -84,12 +85,21 @@ public final class ServiceOptions {
 
     /** All services of a group with these settings. A group without settings has no standard services. */
     public List<Mount> mounts(Map<String, String> settings, Genesis genesis) {
-        return mounts(settings, Optional.of(genesis));
+        return mounts(settings, Optional.of(genesis), ServiceOptions::refuse);
     }
 
-    private List<Mount> mounts(Map<String, String> settings, Optional<Genesis> genesis) {
+    /** As {@link #mounts(Map, Genesis)}, but it reports each class that cannot be mounted, and goes on without it. */
+    public List<Mount> mountsThatLoad(Map<String, String> settings, Genesis genesis, Consumer<String> failures) {
+        return mounts(settings, Optional.of(genesis), failures);
+    }
+
+    private static void refuse(String reason) {
+        throw new UsageException(SafeText.line(reason));
+    }
+
+    private List<Mount> mounts(Map<String, String> settings, Optional<Genesis> genesis, Consumer<String> failures) {
         groupSettings = settings;
-        load(genesis);
+        load(genesis, failures);
         List<Mount> all = new ArrayList<>(typed);
         if (!others.isEmpty()) {
             UsageException.check(
@@ -108,7 +118,7 @@ public final class ServiceOptions {
      * @throws UsageException if no service reads a setting, or a service needs a missing one or is not deterministic
      */
     public List<Mount> checkedMounts(Map<String, String> settings, Optional<Genesis> genesis) {
-        List<Mount> all = mounts(settings, genesis);
+        List<Mount> all = mounts(settings, genesis, ServiceOptions::refuse);
         try {
             if (all.stream().noneMatch(mount -> mount.name().equals(Ledger.NAME))) {
                 for (Mount mount : typed) {
@@ -144,11 +154,11 @@ public final class ServiceOptions {
 
     /** The named services alone. */
     public List<Mount> named() {
-        load(Optional.empty());
+        load(Optional.empty(), ServiceOptions::refuse);
         return Stream.concat(others.stream(), typed.stream()).toList();
     }
 
-    private void load(Optional<Genesis> genesis) {
+    private void load(Optional<Genesis> genesis, Consumer<String> failures) {
         typed.clear();
         others.clear();
         if (isEmpty()) {
@@ -164,12 +174,12 @@ public final class ServiceOptions {
                         equals < 0 ? Optional.empty() : Optional.of(given.substring(0, equals)),
                         genesis);
             } catch (ClassNotFoundException | NoClassDefFoundError e) {
-                throw new UsageException(SafeText.line("cannot load " + name
-                        + ": check the name, and specify its jars or folders with --class-path (" + e + ")"));
+                failures.accept("cannot load " + name
+                        + ": check the name, and specify its jars or folders with --class-path (" + e + ")");
             } catch (LinkageError e) {
-                throw new UsageException(SafeText.line("cannot load " + name + ": " + Throwables.getRootCause(e)));
+                failures.accept("cannot load " + name + ": " + Throwables.getRootCause(e));
             } catch (IllegalArgumentException e) {
-                throw new UsageException(SafeText.line("cannot run " + name + ": " + e.getMessage()));
+                failures.accept("cannot run " + name + ": " + e.getMessage());
             }
         }
     }

@@ -14,8 +14,10 @@ import org.kingcobra.cli.group.ConvictionsCommand;
 import org.kingcobra.cli.group.FindForkCommand;
 import org.kingcobra.cli.group.GovernCommand;
 import org.kingcobra.cli.group.InitCommand;
+import org.kingcobra.cli.group.LostVoterCommand;
 import org.kingcobra.cli.group.PartyCommand;
 import org.kingcobra.cli.group.RecoverCommand;
+import org.kingcobra.cli.group.RehearseUpgradeCommand;
 import org.kingcobra.cli.group.ReplicaCommand;
 import org.kingcobra.cli.group.SchemaCommand;
 import org.kingcobra.cli.group.StatusCommand;
@@ -38,7 +40,7 @@ public final class KingCobra {
                     SchemaCommand.class,
                     VersionCommand.class),
             CommandGroup.of(
-                    "Change and recover a group", GovernCommand.class, BackupCommand.class, RecoverCommand.class),
+                    "Change and recover a group", GovernCommand.class, RehearseUpgradeCommand.class, BackupCommand.class, RecoverCommand.class, LostVoterCommand.class),
             CommandGroup.of(
                     "Find corrupt nodes",
                     ConvictionsCommand.class,

@@ -86,6 +86,11 @@ final class BatchFingerprints implements ReplicatedCollection {
         return ring[index(sequence)] != fingerprint(chainHead, root);
     }
 
+    /** The fingerprint of a batch that the ring {@link #holds}. */
+    long of(long sequence) {
+        return ring[index(sequence)];
+    }
+
     private int index(long sequence) {
         return 1 + Math.floorMod(sequence - ring[0], BATCHES_KEPT);
     }

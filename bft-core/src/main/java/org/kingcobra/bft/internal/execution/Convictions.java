@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Instant;
@@ -13,10 +14,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.governance.Configurations;
+import org.kingcobra.bft.internal.execution.governance.Sanctions;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.request.EvidenceCheck;
 import org.kingcobra.bft.internal.request.SignedReplies;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
@@ -50,6 +53,9 @@ final class Convictions {
     private final ReplicatedMap<Long, Conviction> byNumber;
     private final ReplicatedMap<Long, ByteString> evidence;
 
+    /** The fingerprint of the batch that has last refuted a reply. It differs between the sides of a split. */
+    private final ReplicatedCell<ByteString> refutation;
+
     /** It is equal at all replicas that order together, so the state need not hold it. */
     private Digest historyId;
 
@@ -61,6 +67,7 @@ final class Convictions {
                 new BatchFingerprints(space.journal().pageBytes()));
         this.byNumber = space.map("convictions", Codec.LONG, RecordCodec.of(Conviction.class));
         this.evidence = space.map("conviction-evidence", Codec.LONG, Codec.BYTES);
+        this.refutation = space.cell("conviction-refutation", Codec.BYTES, ByteString.EMPTY);
         this.historyId = configurations.chain().groupId();
     }
 
@@ -200,6 +207,9 @@ final class Convictions {
                         Optional.empty(),
                         Optional.empty()));
         evidence.put(number, ByteString.copyFrom(charge.evidence().asReadOnlyByteBuffer()));
+        if (charge.offense() == Kind.CONTRADICTS_ITS_BATCH && charge.sequence() < command.sequence()) {
+            refutation.set(ByteString.copyFrom(Longs.toByteArray(batches.of(charge.sequence()))));
+        }
         if (byNumber.size() > FaultRecord.CONVICTIONS_MAX) {
             dropOldestWithoutEffect();
         }
@@ -236,6 +246,14 @@ final class Convictions {
                         .filter(each -> each.lift().isEmpty() && isMember(each.key()))
                         .map(Conviction::key)
                         .toList();
+    }
+
+    /** What a voter with this state confirms: see {@link Sanctions#confirm}. */
+    ByteString confirmation() {
+        List<ClientId> convicted = convictedMembers();
+        return convicted.isEmpty()
+                ? ByteString.EMPTY
+                : Sanctions.encode(convicted).concat(refutation.get());
     }
 
     /** All convictions, oldest first. The chain says which standby has replaced a key. */

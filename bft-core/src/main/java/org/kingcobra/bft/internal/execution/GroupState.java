@@ -240,7 +240,7 @@ public final class GroupState {
 
     /** The command that confirms the convictions of this state, if the group counts this voter for another list. */
     public Optional<ByteString> toConfirm(ClientId voter) {
-        ByteString convicted = Sanctions.encode(core.convictions.convictedMembers());
+        ByteString convicted = core.convictions.confirmation();
         return core.sanctions.lacksConfirmation(voter, convicted)
                 ? Optional.of(CoreCommands.confirmConvicted(convicted))
                 : Optional.empty();

@@ -438,6 +438,24 @@ class ConvictionsTest {
     }
 
     @Test
+    void votersThatContradictEachOtherDoNotConfirmAConvictionTogether() {
+        group.idle(1);
+        long sequence = group.executor.state().sequence() + 1;
+        for (int voter = 0; voter < 3; voter++) {
+            GovernedExecutor side = new GovernedExecutor(GENESIS);
+            side.idle(1);
+            var _ = side.order(ALICE, ByteString.copyFromUtf8("only on side " + voter));
+            side.order(ALICE, CoreRequests.accuseOfReply(falseReply(3, sequence), Limits.ACCUSATION_BYTES_MAX))
+                    .orThrow();
+            Identity key = KEYS.get(voter);
+            group.order(key, side.executor.state().toConfirm(key.id()).orElseThrow())
+                    .orThrow();
+        }
+
+        assertEquals(OptionalInt.empty(), group.executor.state().rankToTakeOver(KEYS.get(4).id()));
+    }
+
+    @Test
     void aLiftDropsTheConfirmationsThatNameItsKey() {
         sanction(1);
         convict(2);

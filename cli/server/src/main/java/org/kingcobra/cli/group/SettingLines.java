@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.execution.governance.JavaRelease;
+import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
 
 /**
@@ -52,15 +54,30 @@ record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> init
                 .findFirst();
     }
 
-    /** The group stops until the named release starts, so a release that may not exist is refused. */
-    private ByteString switchTo(String value) {
+    /** The group stops until the named release starts, so only a release that is at hand may be ordered. */
+    private static int checkedRelease(String value) {
         Integer release = Ints.tryParse(value);
         checkArgument(
-                release != null && release >= Release.FIRST && release <= Release.NUMBER + 1,
-                "expected the number that 'kingcobra version' of the new release shows, such as release=%s, got %s."
-                        + " To skip a release, run this command with the new one",
+                release != null && release >= Release.FIRST && release <= Release.NUMBER,
+                "expected at most release=%s, which 'kingcobra version' shows, got %s. The group stops until the ordered"
+                        + " release starts, so install that release, and run this command with its kingcobra. See %s",
                 Release.NUMBER,
-                value);
+                value,
+                Release.PAGE);
+        return release;
+    }
+
+    /** Refuses a request that orders a release as {@link #request} would not. */
+    static void checkRelease(ByteString request) {
+        NamedRequest.decode(request)
+                .filter(named -> named.name().equals(CORE + ChangeSetting.COMMAND))
+                .flatMap(named -> RecordCodec.of(ChangeSetting.class).tryDecode(named.body()))
+                .filter(change -> change.name().equals(ChangeSetting.RELEASE))
+                .ifPresent(change -> checkedRelease(change.value()));
+    }
+
+    private ByteString switchTo(String value) {
+        int release = checkedRelease(value);
         if (ofCore(ChangeSetting.RELEASE).isPresent()) {
             return new ChangeSetting(ChangeSetting.RELEASE, value).requestTo(CORE);
         }
@@ -68,7 +85,7 @@ record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> init
         // before that one.
         int java = Integer.parseInt(ofCore(ChangeSetting.JAVA_RELEASE).orElseThrow());
         checkArgument(
-                release > Release.FIRST && release <= Release.NUMBER,
+                release > Release.FIRST,
                 "the group runs %s: expected release=%s",
                 Release.describe(Release.FIRST),
                 Release.NUMBER);

@@ -41,13 +41,23 @@ class SettingLinesTest {
                 new ChangeSetting("javaRelease", "26").requestTo("host"),
                 of(java(17)).request("release=" + Release.NUMBER));
         assertRefused(of(java(JAVA + 1)), "release=" + Release.NUMBER, "ordered already");
-        assertRefused(of(java(JAVA)), "release=" + NEXT, "expected release=" + Release.NUMBER);
+        assertRefused(of(java(JAVA)), "release=" + NEXT, "expected at most release=" + Release.NUMBER);
+        assertRefused(of(java(JAVA)), "release=1", "expected release=" + Release.NUMBER);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0.2.0", "", "0", "30"})
     void aMistypedReleaseIsNotSent(String value) {
         assertRefused(of(java(JAVA), RELEASE), "release=" + value, "'kingcobra version'");
+    }
+
+    @Test
+    void aReleaseAboveTheCommandsOwnIsNotOrderedInAnyWay() {
+        assertRefused(of(java(JAVA), RELEASE), "release=" + NEXT, "install that release");
+        assertRefused(of(java(JAVA), RELEASE), "host.release=" + NEXT, "install that release");
+        ChangeSetting proposed = new ChangeSetting("release", NEXT);
+        assertThrows(IllegalArgumentException.class, () -> SettingLines.checkRelease(proposed.requestTo("host")));
+        SettingLines.checkRelease(proposed.requestTo("shop"));
     }
 
     @Test
@@ -61,7 +71,8 @@ class SettingLinesTest {
     void aServiceSettingOfTheSameNameIsNotTakenForTheRelease() {
         SettingLines settings = of(java(JAVA), RELEASE, new ActiveSetting("shop", "release", "spring"));
 
-        assertRefused(settings, "release=" + NEXT, "host.release");
-        assertEquals(new ChangeSetting("release", NEXT).requestTo("host"), settings.request("host.release=" + NEXT));
+        String own = "" + Release.NUMBER;
+        assertRefused(settings, "release=" + own, "host.release");
+        assertEquals(new ChangeSetting("release", own).requestTo("host"), settings.request("host.release=" + own));
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.actors;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -185,6 +186,9 @@ public final class CoreCommandGenerator {
             return onceIn(2)
                     ? key.substring(1)
                     : ByteString.copyFrom(Collections.nCopies(GroupSize.MAX_REPLICAS + random.below(2), key));
+        }
+        if (onceIn(6)) {
+            list.add(ByteString.copyFrom(Longs.toByteArray(random.below(2)))); // The batch that has refuted a reply.
         }
         return ByteString.copyFrom(list);
     }

@@ -144,7 +144,8 @@ public final class ScriptedReplica {
 
     public BackupResponse.Builder answerBackup(BackupRequest request) {
         BackupResponse.Builder response = replica.answerBackup(ClientId.AUTHORITY, request);
-        return request.hasConfiguration() ? response.addAllServices(record().services()) : response;
+        // A planned crash may have struck during the answer, so the node may be gone.
+        return request.hasConfiguration() ? response.addAllServices(GroupRecord.servicesOf(release)) : response;
     }
 
     @Override

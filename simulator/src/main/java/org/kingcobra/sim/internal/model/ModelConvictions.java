@@ -42,15 +42,19 @@ final class ModelConvictions {
         }
     }
 
+    /** Voters agree only if the same batch has refuted a reply for all of them. */
+    private record Confirmation(List<ClientId> keys, ByteString refutation) {}
+
     final ModelAvailability attendance = new ModelAvailability();
 
     private final ModelMembers members;
     private final List<Entry> entries = new ArrayList<>();
     private final Map<ClientId, Entry> newestByKey = new TreeMap<>();
     /** The latest list of each voter that differs from the sanctioned one. */
-    private final Map<ClientId, List<ClientId>> confirmed = new TreeMap<>();
+    private final Map<ClientId, Confirmation> confirmed = new TreeMap<>();
 
-    private List<ClientId> sanctioned = List.of();
+    private Confirmation sanctioned = new Confirmation(List.of(), ByteString.EMPTY);
+    private ByteString refutation = ByteString.EMPTY;
     private long count;
     private int takeOversBeforeResuming;
 
@@ -73,6 +77,7 @@ final class ModelConvictions {
         Entry entry = new Entry(++count, offense, step);
         entries.add(entry);
         newestByKey.put(offense.key(), entry);
+        refutation = offense.refutation().isEmpty() ? refutation : offense.refutation();
         if (entries.size() > FaultRecord.CONVICTIONS_MAX) {
             entries.stream()
                     .filter(each -> !isNewest(each) || !members.isMember(each.offense.key()))
@@ -106,13 +111,13 @@ final class ModelConvictions {
                 CoreRefusal.LIFT_MALFORMED);
         ClientId key = new ClientId(lift.getKey());
         Optional<Entry> standing = Optional.ofNullable(newestByKey.get(key)).filter(each -> each.lift.isEmpty());
-        require(standing.isPresent() || sanctioned.contains(key), CoreRefusal.LIFT_WITHOUT_A_CONVICTION);
+        require(standing.isPresent() || sanctioned.keys().contains(key), CoreRefusal.LIFT_WITHOUT_A_CONVICTION);
         return () -> {
             standing.ifPresent(each ->
                     each.lift = Optional.of(new Conviction.Lift(step.sequence(), timeOf(step), lift.getReason())));
-            if (sanctioned.contains(key)) {
-                sanctioned =
-                        sanctioned.stream().filter(other -> !other.equals(key)).toList();
+            if (sanctioned.keys().contains(key)) {
+                sanctioned = new Confirmation(
+                        sanctioned.keys().stream().filter(other -> !other.equals(key)).toList(), ByteString.EMPTY);
                 confirmed.clear();
             }
         };
@@ -126,21 +131,22 @@ final class ModelConvictions {
         require(step.isLatest(), CoreRefusal.CONFIRMATION_OVERTAKEN);
         require(isVoter(step.sender()), CoreRefusal.CONFIRMATION_OF_NO_VOTER);
         int keys = list.size() / ClientId.BYTES;
+        ByteString rest = list.substring(keys * ClientId.BYTES);
         require(
-                keys * ClientId.BYTES == list.size() && keys <= GroupSize.MAX_REPLICAS,
+                (rest.isEmpty() || rest.size() == Long.BYTES) && keys <= GroupSize.MAX_REPLICAS,
                 CoreRefusal.CONFIRMATION_MALFORMED);
         confirmed.put(
                 step.sender(),
-                IntStream.range(0, keys)
+                new Confirmation(IntStream.range(0, keys)
                         .mapToObj(i -> new ClientId(list.substring(i * ClientId.BYTES, (i + 1) * ClientId.BYTES)))
-                        .toList());
+                        .toList(), rest));
         count();
     }
 
     /** A list is sanctioned when a quorum of the newest voters has confirmed it. */
     void count() {
         confirmed.keySet().removeIf(key -> !isVoter(key));
-        for (List<ClientId> list : confirmed.values()) {
+        for (Confirmation list : confirmed.values()) {
             if (Collections.frequency(confirmed.values(), list) >= ModelMembers.quorumOf(members.newest())) {
                 sanctioned = list;
             }
@@ -149,7 +155,7 @@ final class ModelConvictions {
     }
 
     List<Integer> toSkip() {
-        return sanctioned.stream()
+        return sanctioned.keys().stream()
                 .filter(this::isVoter)
                 .limit(ModelMembers.faultsOf(members.newest()))
                 .map(members.newest()::replicaIdOf)
@@ -178,7 +184,7 @@ final class ModelConvictions {
                 ? List.of()
                 : members.newest().members().values().stream()
                         .filter(member -> member.party().equals(party))
-                        .filter(member -> member.isStandby() && !sanctioned.contains(member.key()))
+                        .filter(member -> member.isStandby() && !sanctioned.keys().contains(member.key()))
                         .map(Member::key)
                         .sorted(Comparator.comparing(key -> attendance.of(key).present(), Comparator.reverseOrder()))
                         .toList();
@@ -239,13 +245,14 @@ final class ModelConvictions {
         found.expect("the record of replicas", expected.replicas(), actual.replicas());
         found.expect("the number of replacements left", expected.replacementsLeft(), actual.replacementsLeft());
         List<ClientId> convicted = convictedMembers();
+        Confirmation own = new Confirmation(convicted, convicted.isEmpty() ? ByteString.EMPTY : refutation);
         ByteString confirmation = CoreCommandProto.newBuilder()
-                .setConfirmConvicted(ByteString.copyFrom(Lists.transform(convicted, ClientId::key)))
+                .setConfirmConvicted(ByteString.copyFrom(Lists.transform(convicted, ClientId::key)).concat(own.refutation()))
                 .build()
                 .toByteString();
         for (Member member : members.newest().members().values()) {
             boolean owes = member.votes()
-                    && !confirmed.getOrDefault(member.key(), sanctioned).equals(convicted);
+                    && !confirmed.getOrDefault(member.key(), sanctioned).equals(own);
             found.expect(
                     "the confirmation that a member must send",
                     Optional.of(confirmation).filter(_ -> owes),

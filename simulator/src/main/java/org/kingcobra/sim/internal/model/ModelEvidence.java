@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.model;
 
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
@@ -37,8 +38,18 @@ import org.kingcobra.bft.status.ReplicaFault;
 final class ModelEvidence {
     private static final int BATCHES_KEPT = 1 << 14;
 
-    /** A proven offense. */
-    record Offense(int replicaId, ClientId key, ReplicaFault.Kind kind, long sequence, ByteString evidence) {}
+    /**
+     * A proven offense.
+     *
+     * @param refutation the fingerprint of the batch that the evidence contradicts; empty if the proof needs none
+     */
+    record Offense(
+            int replicaId,
+            ClientId key,
+            ReplicaFault.Kind kind,
+            long sequence,
+            ByteString evidence,
+            ByteString refutation) {}
 
     private final Supplier<Membership> keys;
     private final ModelMembers members;
@@ -118,7 +129,7 @@ final class ModelEvidence {
                         .allMatch(vote -> keys.get().isSignedBy(Certificate.of(List.of(vote)), vote.replica(), key)));
         require(signer.isPresent(), CoreRefusal.EVIDENCE_NOT_SIGNED);
         return new Offense(
-                first.replica(), signer.orElseThrow(), kind, first.slot().sequence(), evidence);
+                first.replica(), signer.orElseThrow(), kind, first.slot().sequence(), evidence, ByteString.EMPTY);
     }
 
     private static boolean isEquivocation(Vote first, Vote second) {
@@ -160,6 +171,7 @@ final class ModelEvidence {
                         keys.get().signatures().verify(key, CoseReceipt.signedBytes(key, batch), reply.getSignature()));
         require(signer.isPresent(), CoreRefusal.EVIDENCE_NOT_SIGNED);
         ReplicaFault.Kind kind = ReplicaFault.Kind.SIGNED_NONSENSE;
+        ByteString refutation = ByteString.EMPTY;
         if (!isNonsense(batch, reply)) {
             kind = ReplicaFault.Kind.CONTRADICTS_ITS_BATCH;
             require(isThisHistory(batch.getHistory()), CoreRefusal.REPLY_OF_ANOTHER_HISTORY);
@@ -172,8 +184,13 @@ final class ModelEvidence {
             require(
                     !List.of(batch.getChainHead(), batch.getRoot()).equals(results.get(batch.getSequence())),
                     CoreRefusal.REPLY_IS_TRUE);
+            List<ByteString> truth = results.getOrDefault(batch.getSequence(), List.of());
+            if (!truth.isEmpty()) {
+                Digest hash = Digest.hasher().add(truth.get(0)).add(truth.get(1)).digest();
+                refutation = ByteString.copyFrom(Longs.toByteArray(hash.prefix()));
+            }
         }
-        return new Offense(batch.getReplica(), signer.orElseThrow(), kind, batch.getSequence(), bytes);
+        return new Offense(batch.getReplica(), signer.orElseThrow(), kind, batch.getSequence(), bytes, refutation);
     }
 
     /** A leaf counts against the signer only if its path leads to the signed root, since anybody can attach one. */

@@ -119,6 +119,11 @@ public record GroupRecord(
         return start.orElse(new Release.Start(first, 0));
     }
 
+    /** Only the id of a group on the network covers its rules. */
+    public boolean isOfEmbeddedGroup() {
+        return !rules.commitIn(genesis.nonce()).equals(genesis.nonce());
+    }
+
     /** The record of a {@code group.yaml}, which does not name the services. */
     public static GroupRecord of(GroupConfig config) {
         return new GroupRecord(config.genesis(), config.chain(), config.rules(), List.of(), config.services());

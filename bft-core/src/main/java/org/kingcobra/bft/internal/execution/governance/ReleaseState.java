@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.codec.Codec;
@@ -74,6 +75,24 @@ public record ReleaseState(long last, long ordered, long javaRelease) {
     /** The release of the next batch, if this is the state at a checkpoint. */
     public long afterCheckpoint(Platform own) {
         return isHaltedByJava(own) ? own.release() : Math.max(last, ordered);
+    }
+
+    /** Why a replica on this platform could not continue from this state, even after a switch to its release. */
+    public Optional<String> obstacleTo(Platform own) {
+        long java = last > Release.FIRST || javaRelease == 0
+                ? javaRelease
+                : isHaltedByJava(own) ? own.java() : Math.max(javaRelease, JavaRelease.OLDEST);
+        if (ordered > last && ordered != own.release()) {
+            return Optional.of("the group has ordered " + Release.describe(ordered) + ", and this is "
+                    + Release.describe(own.release()) + ": use the ordered release");
+        } else if (own.release() - last > ReleaseSwitch.STEP_MAX) {
+            return Optional.of("one switch skips at most " + ReleaseSwitch.STEP_MAX + " releases: switch to release "
+                    + (last + ReleaseSwitch.STEP_MAX) + " first");
+        } else if (java != 0 && java != own.java()) {
+            return Optional.of("the group continues on Java " + java + ", and this is Java " + own.java()
+                    + ": run the new release on Java " + java);
+        }
+        return Optional.empty();
     }
 
     /**

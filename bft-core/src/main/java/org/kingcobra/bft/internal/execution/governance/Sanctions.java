@@ -36,7 +36,7 @@ public final class Sanctions {
     private final Configurations configurations;
     private final ReplicaAvailability attendance;
 
-    /** The active list: public keys, one after the other, in the order of their convictions. */
+    /** The active list, as the voters have confirmed it. It begins with the public keys, in the order of their convictions. */
     private final ReplicatedCell<ByteString> active;
 
     /** The latest list of each voter, if it differs from the active one. */
@@ -77,11 +77,17 @@ public final class Sanctions {
         return !confirmations.getOrDefault(voter, active.get()).equals(keys) && isVoter(voter);
     }
 
-    /** Records which convictions a replica confirms. Sanctions begin when a quorum confirms the same list. */
+    /**
+     * Records which convictions a replica confirms. Sanctions begin when a quorum confirms the same list.
+     *
+     * @param list the keys, and then the fingerprint of the batch that has last refuted a reply, if one has. Without it, three
+     *     replicas that also contradict each other would agree on convicting the fourth
+     */
     public Reply confirm(ClientId voter, ByteString list) {
         if (!isVoter(voter)) {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);
-        } else if (list.size() % ClientId.BYTES != 0 || list.size() > GroupSize.MAX_REPLICAS * ClientId.BYTES) {
+        } else if (!List.of(0, Long.BYTES).contains(list.size() % ClientId.BYTES)
+                || list.size() / ClientId.BYTES > GroupSize.MAX_REPLICAS) {
             return Reply.malformed(CoreReason.INVALID_KEY_LIST.with(GroupSize.MAX_REPLICAS));
         }
         confirmations.put(voter, ByteString.copyFrom(list.asReadOnlyByteBuffer()));

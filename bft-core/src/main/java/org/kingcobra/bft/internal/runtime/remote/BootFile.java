@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Digest;
 
 /** The file {@code boots/record} in a replica's folder, and the lock on that folder. {@link Startup} decides its contents. */
 final class BootFile implements AutoCloseable {
-    private static final String FOLDER = "boots";
+    static final String FOLDER = "boots";
     private static final String FOREIGN =
             "it belongs to another replica or another group, and was not changed: specify this replica's"
                     + " own folder, or an empty one";
@@ -111,6 +111,10 @@ final class BootFile implements AutoCloseable {
 
     private boolean isOwn(LogOwner owner) {
         return owner.group().equals(self.genesis().groupId()) && owner.replica() == self.replicaId();
+    }
+
+    Path data() {
+        return data;
     }
 
     Startup.Settings settings() {

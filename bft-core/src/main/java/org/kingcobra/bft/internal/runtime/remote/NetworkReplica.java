@@ -12,6 +12,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
@@ -150,10 +151,9 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
      */
     private volatile boolean takesPart;
 
-    /** The replay of a long log must not make a folder stale, so its age counts up to this time. */
-    private final Instant began = Instant.now();
+    /** Guarded by this object. */
+    private final LostVoters lostVoters;
 
-    private List<Integer> awaitedVoters = List.of();
     private boolean hasReportedTime;
     private long lastExecuted;
     private long idleTicks;
@@ -182,6 +182,13 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         this.replica = endpoint.replica;
 
         this.disk = setup.disk();
+        this.lostVoters = new LostVoters(
+                member.replicaId(),
+                boots.data(),
+                options.lostVoters(),
+                InstantSource.system(),
+                System::nanoTime,
+                LOG::warn);
         this.startup = new Startup(boots.settings(), boots.record(), new StartupIo());
         this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT.withSettings(options.settings()));
     }
@@ -316,6 +323,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                 replica.monitor().damaged("has replaced the damaged file boots/record in its folder");
             }
             synchronized (this) {
+                lostVoters.begin(endpoint.configurations().newest().voters());
                 startup.begin();
             }
             if (historyId().isEmpty()) {
@@ -340,7 +348,10 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     }
 
     private void onTimer() {
-        step(() -> startup.onTick(RunningReplica.nowMicros()));
+        step(() -> {
+            lostVoters.poll();
+            startup.onTick(RunningReplica.nowMicros());
+        });
         if (isCleared && askWhetherItTakesPart()) {
             if (!hasReportedTime) {
                 hasReportedTime = true;
@@ -405,19 +416,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     }
 
     private void reportAwaited(List<Integer> voters) {
-        if (awaitedVoters.isEmpty() && !voters.isEmpty()) {
-            LOG.warn(
-                    "replica {} waits for the voters {}, because its folder is empty or more than {} minutes old, and"
-                            + " they may hold later commands. Start them. If one is lost for good, and this folder is"
-                            + " neither a copy nor the wrong volume, start this replica with '--lost-voter {}={}' or"
-                            + " ReplicaOptions.withLostVoters",
-                    id(),
-                    voters,
-                    RollCall.FOLDER_AGE_MAX.toMinutes(),
-                    voters.getFirst(),
-                    LocalDate.now(ZoneOffset.UTC));
-        }
-        awaitedVoters = voters;
+        lostVoters.await(voters, replica.stateTime().agreedMicros());
         replica.monitor().setAwaitingVoters(!voters.isEmpty());
     }
 
@@ -578,6 +577,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         try (boots;
                 threads) {
             synchronized (this) { // A start that is under way ends first.
+                lostVoters.close();
                 if (failure.isEmpty() && !isRetired) {
                     replica.handOver();
                 }
@@ -614,17 +614,14 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             return !endpoint.transport.problem(peer).isEmpty();
         }
 
-        /** A day's tolerance covers every time zone. */
         @Override
         public boolean isDeclaredLost(int peer) {
-            LocalDate date = options.lostVoters().get(peer);
-            return date != null
-                    && Math.abs(ChronoUnit.DAYS.between(date, LocalDate.ofInstant(began, ZoneOffset.UTC))) <= 1;
+            return lostVoters.isLost(peer);
         }
 
         @Override
         public long folderAgeMicros() {
-            return EpochMicros.of(began) - replica.stateTime().agreedMicros();
+            return EpochMicros.of(lostVoters.began()) - replica.stateTime().agreedMicros();
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.determinism.ServiceCode;
 import org.kingcobra.bft.internal.execution.determinism.ReleaseHistory;
+import org.kingcobra.bft.internal.execution.governance.Platform;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -22,8 +23,19 @@ import org.slf4j.LoggerFactory;
 final class ReleaseFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseFile.class);
 
-    /** A recovery creates a new group, and may fix its code. So the history binds only within one group. */
-    private record Content(Digest groupId, int algorithm, ReleaseHistory history) {}
+    /**
+     * A history binds only within one group, because a recovery may fix the code. It also ends at a switch of KingCobra or Java,
+     * for which services are compiled again, and another compiler gives other hashes. No batch is replayed across a switch.
+     *
+     * @param platform empty in the files of releases 1 and 2
+     */
+    private record Content(Digest groupId, int algorithm, ReleaseHistory history, Optional<Platform> platform) {
+        boolean binds(Digest group) {
+            return groupId.equals(group)
+                    && algorithm == ServiceCode.ALGORITHM
+                    && platform.equals(Optional.of(Platform.own()));
+        }
+    }
 
     private ReleaseFile() {}
 
@@ -38,13 +50,12 @@ final class ReleaseFile {
                     .damaged(
                             "replaces the damaged file boots/releases in its folder, and cannot check this release for changed code");
         }
-        ReleaseHistory earlier = stored.filter(
-                        found -> found.groupId().equals(groupId) && found.algorithm() == ServiceCode.ALGORITHM)
+        ReleaseHistory earlier = stored.filter(found -> found.binds(groupId))
                 .map(Content::history)
                 .orElse(ReleaseHistory.EMPTY);
         ReleaseHistory next = earlier.afterStart(replica.replicaId(), mounts);
         if (!next.equals(earlier)) {
-            ByteString content = codec.encode(new Content(groupId, ServiceCode.ALGORITHM, next));
+            ByteString content = codec.encode(new Content(groupId, ServiceCode.ALGORITHM, next, Optional.of(Platform.own())));
             replica.onceServicesFit(() -> {
                 try {
                     BootFile.writeChecked(file, content);

@@ -158,7 +158,7 @@ class HistoriesIT {
 
         await(() -> GroupReport.text()
                         .lines()
-                        .filter(line -> line.contains("--lost-voter 0="))
+                        .filter(line -> line.contains("kingcobra lost-voter 0 "))
                         .count()
                 == 3);
         assertEquals(3, Collections.frequency(health(), Optional.of(Health.STARTING)));
