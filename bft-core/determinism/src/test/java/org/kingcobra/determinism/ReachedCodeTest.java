@@ -9,12 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Driver;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -162,6 +167,39 @@ class ReachedCodeTest {
         assertTrue(DeterminismCheck.ofDatabase("files", Reading.class, files)
                 .hashes()
                 .containsKey(Reading.class.getName()));
+    }
+
+    private static final class Connecting implements Callable<Boolean> {
+        @Override
+        public Boolean call() throws SQLException {
+            Properties settings = new Properties();
+            settings.setProperty("user", "notes");
+            Driver driver = DriverManager.getDriver("jdbc:notes");
+            driver.connect("jdbc:notes", new Properties()).close();
+            DriverManager.getConnection("jdbc:notes", settings).close();
+            return true;
+        }
+    }
+
+    private static final class ListingSettings implements Callable<String> {
+        @Override
+        public String call() throws SQLException {
+            Properties settings = new Properties();
+            DriverManager.getConnection("jdbc:notes", settings).close();
+            return String.join(",", settings.stringPropertyNames());
+        }
+    }
+
+    @Test
+    void aDatabaseMayPassPropertiesToItsDriverButNotShowTheirOrder() {
+        Supplier<Callable<?>> connecting = Connecting::new;
+        Supplier<Callable<?>> listing = ListingSettings::new;
+        String report = refusal(() -> DeterminismCheck.ofDatabase("listing", ListingSettings.class, listing));
+
+        assertTrue(report.contains("the order of the set or map"), report);
+        assertTrue(DeterminismCheck.ofDatabase("connecting", Connecting.class, connecting)
+                .hashes()
+                .containsKey(Connecting.class.getName()));
     }
 
     private static final class Counting implements LongSupplier {

@@ -56,9 +56,10 @@ class DeterminismCheckTest {
             the clock | LocalDate.now() |
             ZipOutputStream | f(null) | int f(java.util.zip.ZipOutputStream out) { try { out.putNextEntry(new java.util.zip.ZipEntry("a")); } catch (Exception e) {} return 0; }
             initialization vector | f(null) | int f(java.security.Key key) { try { javax.crypto.Cipher.getInstance("AES/GCM/NoPadding").init(1, key); } catch (Exception e) {} return 0; }
+            initialization vector | f(null) | int f(java.security.PrivateKey key) { try { java.security.Signature.getInstance("ML-DSA").initSign(key); } catch (Exception e) {} return 0; }
             a plain field | ++count | int count;
             the order of | new HashSet<>(List.of(Month.values())) |
-            the text of | note.n() / 3.0 |
+            Math.tanh | Math.tanh(note.n()) |
             Character.isLetter | Character.isLetter(note.n()) |
             the defaults | String.format("%.2f", 19.9) |
             getAvailableCurrencies | Currency.getInstance(note.text()) |

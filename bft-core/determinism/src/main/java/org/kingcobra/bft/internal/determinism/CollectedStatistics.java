@@ -20,7 +20,8 @@ final class CollectedStatistics {
 
     /** The result of these calls holds values of their receiver. */
     private static final Pattern READING = MethodCode.anyOf("""
-            java/util/\\w*Map[.](get|getOrDefault|values|entrySet|(first|last)Entry)[(]
+            java/util/\\w*Map[.](get|getOrDefault|values|entrySet|(first|last|pollFirst|pollLast)Entry|sequenced(Values|EntrySet))[(]
+            java/util/\\w*(List|Set|Map|Collection)[.](reversed|(get|remove)(First|Last))[(]
             java/util/(Map[$]Entry.getValue|Iterator.next|\\w+[.](iterator|stream)|stream/Stream.(filter|sorted|limit|toList))[(]
             """);
 

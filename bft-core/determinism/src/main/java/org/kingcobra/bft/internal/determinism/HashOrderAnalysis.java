@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.determinism.ClassFiles.Scope;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.FieldInsnNode;
@@ -29,6 +30,7 @@ final class HashOrderAnalysis {
         java/util/((concurrent/Concurrent|Identity)?Hash(Map|Set|table)|Properties)[.](<init>|new)
         java/util/(Set|Map)[.](copyOf|ofEntries|of[(][^L)])
         java/util/(Set.of[(](L[^;]*;){2}|Map.of[(](L[^;]*;){4})
+        java/(util/regex/\\w+.namedGroups|security/KeyStore.getAttributes)
         com/google/common/collect/((Sets|Maps).new(Identity|Concurrent|Hash)|MapMaker.makeMap)
         com/google/common/(collect/((Concurrent)?Hash|ArrayList)Multi(map|set).create|cache/\\w+.asMap)
         com/google/common/collect/MultimapBuilder[^.]*.hash
@@ -39,6 +41,10 @@ final class HashOrderAnalysis {
     private static final Pattern LIST_COLLECTOR =
             Pattern.compile("java/util/stream/Collectors.to(Unmodifiable)?List|java/util/ArrayList.<init>");
     private static final Pattern PER_ELEMENT = Pattern.compile("java/util/(stream/|.*[.](removeIf|replaceAll))");
+
+    /** The calls of a library that make or configure one of its own objects, and so return no text and no collection. */
+    private static final Pattern CONFIGURING = Pattern.compile(
+            "(?!java/|kotlin/|scala/|com/google/common/)[^(]*([.](<init>|set\\w*)[(]|[(].*[)]L(?!java/(lang|util)/))");
 
     /** @param encodedBy the constructor that the value has entered, if its record is {@linkplain EncodedValues only encoded} */
     private record Value(CodeSite site, int depth, @Nullable MethodCode encodedBy) {}
@@ -126,6 +132,7 @@ final class HashOrderAnalysis {
         } else if (site.signature().isEmpty()) {
             return site.instruction() instanceof JumpInsnNode
                     || opcode == Opcodes.INSTANCEOF
+                    || (site.instruction() instanceof InvokeDynamicInsnNode test && test.name.equals("typeSwitch"))
                     || opcode == Opcodes.MONITORENTER
                     || opcode == Opcodes.MONITOREXIT;
         }
@@ -135,7 +142,16 @@ final class HashOrderAnalysis {
                 .ifPresent(parameter -> add(new Value(parameter, depth, isOnlyEncoded ? target : null))));
         return (!targets.isEmpty() && targets.stream().allMatch(target -> files.isFollowed(target.owner().name)))
                 || EncodedValues.answersWithTable(site, position)
+                || configuresDatabase(site, position)
                 || followKnownCall(site, position, depth);
+    }
+
+    /** The check does not read a database's libraries, such as its driver or pool. They look their settings up by name. */
+    private boolean configuresDatabase(CodeSite call, int position) {
+        return files.scope() == Scope.CHECKED_WITHOUT_LIBRARIES
+                && !call.isLambda()
+                && call.operandType(position).getDescriptor().equals("Ljava/util/Properties;")
+                && CONFIGURING.matcher(files.signatureAt(call)).lookingAt();
     }
 
     private boolean followKnownCall(CodeSite call, int position, int depth) {

@@ -31,7 +31,8 @@ enum Hazard {
             java/util/(UUID.randomUUID|concurrent/ThreadLocalRandom|Collections.shuffle[(]Ljava/util/List;[)])
             java/util/random/.*[.](of|getDefault)[(]
             java/security/(SecureRandom|KeyPairGenerator)
-            javax/crypto/KeyGenerator
+            javax/crypto/(KeyGenerator|KEM[$]Encapsulator.encapsulate|EncryptedPrivateKeyInfo.encryptKey)
+            java/security/PEMEncoder.withEncryption
             com/google/common/hash/Hashing.goodFastHash
             kotlin/(random/Random.Default|uuid/Uuid.Companion.(random|generate)|.*Kt.shuffled?[(](?!.*Random;))
             org/kingcobra/bft/.*Identities.generate
@@ -44,23 +45,28 @@ enum Hazard {
             "can choose a random initialization vector or padding: pass a parameter spec with a unique vector from the"
                     + " command, or encrypt in the client",
             "javax/crypto/Cipher.init[(]"),
+    SIGNATURE(
+            "can draw random bytes for each signature, as ECDSA and ML-DSA do: name Ed25519 with a constant, or sign in"
+                    + " the client",
+            "java/security/Signature.initSign[(]"),
     THREADS("depends on threads: do the work in the handler, or later with call.afterRunningTime(...)", """
             java/lang/Thread([$].*)?[.](?!currentThread|interrupt[(]|getContextClassLoader)
             java/util/(Timer[.]|concurrent/([A-Za-z]*Executor|ForkJoin|StructuredTask|TimeUnit.sleep|locks/LockSupport))
+            java/util/stream/Gatherers.mapConcurrent
             java/util/concurrent/Complet.*(Async|Timeout|Executor)[(]
             (java|com/google/common)/.*[.]parallel(Stream)?[(]
             kotlin/concurrent/(Threads|Timers)Kt|kotlinx/coroutines/(Builders|Delay|Dispatchers)
             com/google/common/util/concurrent/(Uninterruptibles|[A-Za-z]*TimeLimiter)
             """),
     FILES("uses the files or the network of the host: send the data in a command, or publish an event", """
-            java/io/(File(Input|Output|Reader|Writer)|RandomAccessFile|Console)
+            java/io/(File(Input|Output|Reader|Writer)|RandomAccessFile|Console)|java/lang/IO.read
             java/io/File[.](?!<init>|getName|getPath|getParent|toPath|toString)
             java/io/Print(Stream|Writer).<init>[(]Ljava/(lang/String|io/File);
             java/util/(Scanner.<init>[(]Ljava/(io/File|nio/file/Path);|zip/ZipFile|jar/JarFile|prefs/)
-            java/nio/(file/(Files[.]|Path.to(Real|Absolute))|channels/[A-Za-z]*(File|Socket|Datagram)Channel)
-            java/net/([A-Za-z]*(Socket|URLConnection)[.]|URL.(open|getContent)|http/HttpClient|NetworkInterface)
+            java/nio/(file/(Files[.]|spi/|Path.to(Real|Absolute))|channels/[A-Za-z]*(File|Socket|Datagram)Channel)
+            java/net/([A-Za-z]*(Socket|URLConnection)[.]|URL.(open|getContent)|http/HttpClient|NetworkInterface|spi/Inet)
             java/net/InetAddress.(getLocalHost|get(All)?ByName|get(Canonical)?HostName|isReachable)
-            javax?/sql/(DriverManager|DataSource|Connection|[A-Za-z]*Statement)[.]
+            javax?/sql/(Driver(Manager)?|DataSource|Connection|[A-Za-z]*Statement)[.]
             com/google/common/io/((More)?Files[.]|Resources[.]\\w+[(]Ljava/net/URL;)
             kotlin/io/((Files|path/Paths)Kt.(?!get(Extension|Name)|resolve)|ConsoleKt.read|TextStreamsKt.*/URL;)
             org/kingcobra/bft/(Clients?|Replicas)[.]
@@ -68,6 +74,7 @@ enum Hazard {
     HOST("depends on the host or its process: use a constant, or service.groupSetting(name)", """
             java/lang/System.(getenv|getPropert|lineSeparator|exit|console|in$)
             java/lang/(Integer.getInteger|Long.getLong|Boolean.getBoolean|Runtime[.]|Process|management/)
+            java/lang/Module.isNativeAccessEnabled|javax/security/auth/Subject.current
             java/io/(File.(path)?[sS]eparator|BufferedWriter.newLine)
             kotlin/text/StringsKt.appendln
             org/kingcobra/bft/logging/HandlerLogs.isRepeat
@@ -82,7 +89,8 @@ enum Hazard {
             java/util/Scanner.((next|hasNext)(Big|Double|Float|Long|Int|Short|Byte)|locale|reset)
             java/(util/(Simple)?TimeZone.getDisplayName(?!.*/Locale;)|io/StreamTokenizer.lowerCaseMode|net/HttpCookie.setDomain)
             kotlin/text/StringsKt.(de)?capitalize(?!.*/Locale;)
-            java/text/(?!(Simple)?DateFormat[.])[A-Za-z]+[.]get[A-Za-z]*Instance(?!.*/Locale;)
+            java/text/(?!(Simple)?DateFormat[.])[A-Za-z]+[.]get[A-Za-z]*Instance(?!.*/Locale;|[(].Ljava/lang/String;)
+            java/text/(CompactNumber|Decimal|List|Message|SimpleDate)Format.toString
             java/text/(Decimal|Date|Message)Format(Symbols)?.<init>(?!.*(/Locale|Symbols);)
             java/time/format/.*[.](ofPattern|toFormatter|ofDefaultLocale)(?!.*/Locale;)
             java/time/format/DateTimeFormatter.getLocale
@@ -92,7 +100,7 @@ enum Hazard {
             "(java/util/(Int|Long|Double)SummaryStatistics|com/google/common/math/LinearTransformation).toString"),
     CHARSET("uses the character set of the host: pass StandardCharsets.UTF_8", """
             java/lang/String.(getBytes[(][)]|<init>[(].B(II)?[)])
-            java/nio/charset/Charset.defaultCharset
+            java/(nio/charset/Charset.defaultCharset|io/PrintStream.charset)
             java/(io/[A-Za-z]+(Reader|Writer)|io/PrintStream|util/Scanner).<init>[(]Ljava/io/(In|Out)putStream;Z?[)]
             java/io/ByteArrayOutputStream.toString[(][)]
             java/net/URL(En|De)coder.(en|de)code[(]Ljava/lang/String;[)]
@@ -108,21 +116,14 @@ enum Hazard {
             ".*[$]assertionsDisabled|kotlin/_Assertions.ENABLED"),
     IDENTITY(
             "uses the identity hash code of an enum, an array or another object, which differs in every process: use a name or an id",
-            "java/lang/(System.identityHashCode|Enum.hashCode)"),
+            "java/(lang/(System.identityHashCode|(Enum|ScopedValue|StableValue).hashCode)|util/Objects.toIdentityString)"),
     SERIALIZATION("uses Java serialization, which gives equal values different bytes: use RecordCodec", """
             java/io/ObjectOutput(Stream)?.write(Object|Unshared)
             org/(apache/commons/lang3?|springframework/util)/SerializationUtils.serialize
             """),
     EVICTION("forgets entries at times that differ between hosts: use a bounded LinkedHashMap", """
-            java/(util/WeakHashMap|lang/ref/(Weak|Soft)Reference).<init>
+            java/(util/WeakHashMap|lang/ref/(Weak|Soft)Reference).(<init>|new)
             com/(google/common/cache/CacheBuilder|github/benmanes/caffeine/cache/Caffeine).(expire|refresh|weak|soft|max)
-            """),
-    DIGITS(
-            "writes a floating-point number, whose digits depend on the Java version: use a long, or new BigDecimal(x)",
-            """
-            java/lang/(Double|Float).toString
-            java/(lang/String.valueOf|lang/StringBu(ilder|ffer).append|math/BigDecimal.valueOf)[(][DF][)]
-            [+][(](L[^;]*;|[BCIJSZ])*([DF]|Ljava/lang/(Double|Float);)
             """),
     CURRENCIES(
             "depends on the currencies that the host's JDK knows: take a Currency from a record, or"
@@ -140,18 +141,18 @@ enum Hazard {
                     + " service.zone(\"Europe/Zurich\", \"CET-1CEST,M3.5.0,M10.5.0/3\"), or use ZoneOffset.UTC",
             """
             java/time/(ZoneId.(of[(]|getAvailable)|zone/ZoneRulesProvider)
-            java/util/TimeZone.getTimeZone[(]Ljava/lang/String;
+            java/util/TimeZone.(getTimeZone[(]Ljava/lang/String;|(getA|a)vailableIDs)
             org/kingcobra/bft/service/ServiceZone.rulesOf
             """),
     LOCALE_DATA(
             "selects locale data, which differs between Java runtimes: use Locale.ROOT, and localize in the client",
             """
-            java/util/Locale([$]Builder)?[.](?!(ROOT|US|ENGLISH)$|(equals|hashCode|toString|getLanguage|getCountry)[(])
+            java/util/Locale([$]Builder)?[.](?!(ROOT|US|ENGLISH)$|(equals|hashCode|toString|getLanguage|getCountry|caseFoldLanguageTag)[(])
             java/.*[.]getAvailableLocales
             """),
     TABLES("uses tables that change with the Java version: use ASCII rules of your own", """
-            java/lang/Character[.](isLetter|isAlphabetic|isDefined|getType|getName)
-            java/time/.*[.](ofLocalized|getDisplayName)
+            java/lang/Character[.](isLetter|isAlphabetic|isDefined|getType|getName|isEmoji|isExtendedPictographic)
+            java/time/.*[.](ofLocalized|appendLocalized[(]|getLocalizedDateTimePattern|getDisplayName)
             """),
     RESOURCE(
             "reads a resource that the check for changed code cannot identify: name one resource with a constant, and"
@@ -168,7 +169,7 @@ enum Hazard {
             java/util/(ServiceLoader|spi/ToolProvider)
             java/lang/Class[.](forName|newInstance|get(Declared|Enclosing)?(Method|Constructor|Field|Classes|Annot)|getRecordComponents|isAnnotationPresent)
             java/lang/reflect/(Method|Constructor|Executable|Field|AccessibleObject|RecordComponent|Parameter|Proxy|InvocationHandler|AnnotatedElement)[.]
-            java/lang/(invoke/(?!MethodType|SerializedLambda|\\w*Exception)|foreign/|ModuleLayer|System.load)
+            java/lang/(invoke/(?!MethodType|SerializedLambda|\\w*Exception)|foreign/|classfile/|ModuleLayer|System.load)
             java/(lang/|net/URL|security/Secure)ClassLoader[.](<init>|newInstance|(load|define|find\\w*)Class)
             java/io/ObjectInput(Stream)?[.]read(Object|Unshared)
             java/beans/(Beans|Introspector|Expression|Statement|EventHandler|XML(De|En)coder)[.]
@@ -182,7 +183,7 @@ enum Hazard {
 
     /** The members of {@link #FILES} that reach the network, the terminal, or times and settings of the host. */
     private static final Pattern BEYOND_STORAGE = MethodCode.anyOf("""
-            java/(net/|nio/channels/\\w*(Socket|Datagram)|io/Console|util/prefs/)
+            java/(net/|nio/channels/\\w*(Socket|Datagram)|io/Console|lang/IO|util/prefs/)
             java/(io/File.(lastModified|get\\w+Space)|nio/file/Files.getLastModifiedTime)
             com/google/common/io/Resources|kotlin/io/(ConsoleKt|TextStreamsKt)|org/kingcobra/
             """);
@@ -209,9 +210,14 @@ enum Hazard {
     /** The instructions that load {@code Cipher.DECRYPT_MODE} and {@code UNWRAP_MODE}. */
     private static final Set<Integer> DECRYPTING = Set.of(Opcodes.ICONST_2, Opcodes.ICONST_4);
 
+    private static final Pattern BY_ALGORITHM =
+            Pattern.compile("(javax/crypto/Cipher|java/security/Signature).getInstance[(]");
+
     private static final Pattern FIXED_PADDING = Pattern.compile("(?i)(?!.*ISO10126)(AES|DES|ChaCha20|PBE).*");
     private static final Pattern NO_VECTOR =
             Pattern.compile("(?i)AES(Wrap(Pad)?)?(_[0-9]+)?(/(ECB|KWP?)/(No|PKCS5)Padding)?");
+
+    private static final Pattern FIXED_SIGNATURE = Pattern.compile("(?i)Ed(DSA|25519|448)|[^ ]+withRSA");
 
     private static final Pattern LISTED_CURRENCY = Pattern.compile(String.join("|", Currencies.codes()));
 
@@ -244,7 +250,7 @@ enum Hazard {
 
     /** Inside {@code hashCode} and {@code toString}, {@link ObjectMethodCalls} judges these. */
     boolean countsOnlyIfCalled() {
-        return this == IDENTITY || this == DIGITS || this == STATISTICS_TEXT;
+        return this == IDENTITY || this == STATISTICS_TEXT;
     }
 
     String advice() {
@@ -263,7 +269,7 @@ enum Hazard {
                         : ((signature.contains(".ofPattern") && flow.takesConstant(call, NUMERIC_DATE))
                                 || hasLocale(site));
             case CURRENCIES -> flow.takesConstant(call, LISTED_CURRENCY);
-            case ZONE_RULES -> flow.takesConstant(call, FIXED_ZONE);
+            case ZONE_RULES -> !signature.contains("IDs(") && flow.takesConstant(call, FIXED_ZONE);
             case CLOCK ->
                 !flow.sources(call, 0).isEmpty()
                         && flow.sources(call, 0).stream()
@@ -276,6 +282,7 @@ enum Hazard {
                         entry -> entry.receiverOf().stream()
                                 .anyMatch(use -> use.signature().contains("Entry.setTimeLocal(")));
             case CIPHER -> needsNoRandomBytes(site, reached);
+            case SIGNATURE -> hasAlgorithm(site, FIXED_SIGNATURE, reached);
             case FILES -> site.calls(READS_URL) && takesResourceUrl(site, reached, new HashSet<>());
             case RESOURCE -> namesOneResource(site, reached);
             default -> false;
@@ -285,15 +292,16 @@ enum Hazard {
 
     private static boolean needsNoRandomBytes(CodeSite init, ReachedCode reached) {
         Pattern safe = init.signature().contains("/AlgorithmParameter") ? FIXED_PADDING : NO_VECTOR;
-        Predicate<CodeSite> isSafe =
-                name -> name.text().filter(safe.asMatchPredicate()).isPresent();
         return reached.isAlways(
                         init, 1, mode -> DECRYPTING.contains(mode.instruction().getOpcode()))
-                || reached.isAlways(
-                        init,
-                        0,
-                        cipher -> cipher.signature().startsWith("javax/crypto/Cipher.getInstance(")
-                                && reached.isAlways(cipher, 0, isSafe));
+                || hasAlgorithm(init, safe, reached);
+    }
+
+    /** Whether the receiver of a call always comes from {@code getInstance}, with a constant name that matches. */
+    private static boolean hasAlgorithm(CodeSite call, Pattern names, ReachedCode reached) {
+        Predicate<CodeSite> matches =
+                name -> name.text().filter(names.asMatchPredicate()).isPresent();
+        return reached.isAlways(call, 0, made -> made.calls(BY_ALGORITHM) && reached.isAlways(made, 0, matches));
     }
 
     /** Whether the first operand is always the URL of a resource. {@link #RESOURCE} judges the name of that resource. */

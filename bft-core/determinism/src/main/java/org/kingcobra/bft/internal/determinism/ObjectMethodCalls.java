@@ -40,12 +40,11 @@ final class ObjectMethodCalls {
         com/google/common/base/(Joiner.*[.](join|appendTo)|Strings.lenientFormat)
         """);
 
-    private static final Pattern FORMATTING = Pattern.compile("java/(lang/String|io/Print\\w+).(format|printf)");
-
     /** The result of these calls has the elements of their operands. */
     private static final Pattern CONTAINING = MethodCode.anyOf("""
         (java/util|com/google/common/collect)/\\w+[.](of|copyOf|asList|entry|singleton|unmodifiable|allOf|requireNonNull)
-        java/util/(\\w*List|Optional|\\w*Set|Collection|stream/Stream)[.](get|orElse|subList|stream|toList|toArray)
+        java/util/(\\w*List|Optional|\\w*Set|\\w*Collection|stream/Stream)[.](get|orElse|subList|stream|toList|toArray)
+        java/util/\\w*(List|Set|Map|Collection|Deque)[.](reversed|(get|remove)(First|Last))[(]
         java/util/stream/Stream[.](of|filter|sorted|distinct|limit)
         kotlin/(collections/\\w+[.]\\w+Of|TuplesKt.to)[(]
         """);
@@ -110,9 +109,6 @@ final class ObjectMethodCalls {
             }
         }
         addOperands(site, types, new HashSet<>());
-        if (site.calls(FORMATTING)) {
-            types.removeAll(Set.of("java/lang/Double", "java/lang/Float")); // The format chooses the digits.
-        }
         return first(types.stream().map(type -> hazardOf(type, isHashing ? HASH_CODE : TO_STRING)));
     }
 
@@ -131,7 +127,6 @@ final class ObjectMethodCalls {
             return Optional.of(Hazard.IDENTITY);
         } else if (!files.isFollowed(type)) {
             return switch (isHash ? "" : type) {
-                case "java/lang/Double", "java/lang/Float" -> Optional.of(Hazard.DIGITS);
                 case "java/util/Date", "java/sql/Timestamp" -> Optional.of(Hazard.ZONE);
                 case "org/kingcobra/bft/Reply" -> Optional.of(Hazard.WORDING);
                 default -> hazardOfText(type).filter(any -> !isHash);
@@ -229,9 +224,6 @@ final class ObjectMethodCalls {
     private static void addDeclared(String descriptor, @Nullable String generic, Set<String> types) {
         if (descriptor.startsWith("[")) {
             types.add(WITHOUT_METHODS);
-        }
-        if (descriptor.endsWith("D") || descriptor.endsWith("F")) {
-            types.add("java/lang/Double");
         }
         String text = generic == null ? descriptor : generic.substring(generic.indexOf(')') + 1);
         // The type argument of another class, such as Id<Order>, need not be the type of an element.

@@ -17,7 +17,7 @@ final class OrderIndependence {
         java/(lang/(Integer|Long|Math|String)|math/Big\\w+).(sum|add|addExact|min|max|compare|compareTo)[(](?!.*Context)
         java/util/stream/Collectors.(to(Unmodifiable)?Set|counting|(summ|summariz|averag)ing(Int|Long))[(]
         java/util/stream/Collectors.to\\w*Map(?!.*Operator)
-        java/util/(Tree|Enum|Hash|concurrent/Concurrent\\w+)(Map|Set)[.](?!.*Comparator)(<init>|noneOf|of)
+        java/util/(Tree|Enum|Hash|concurrent/Concurrent\\w+)(Map|Set)[.](?!.*Comparator)(<init>|noneOf|of|new)
         kotlin/collections/\\w+.sorted(Set|Map)Of(?!.*Comparator)
         """);
 
@@ -32,12 +32,12 @@ final class OrderIndependence {
     private static final Pattern BY_KEY = Pattern.compile("java/util/Comparator.(thenC|c)omparing[(][^;]*Function;[)]");
     private static final Pattern SORT = Pattern.compile("(java/util|kotlin/collections)/\\w+.sort[(]");
     private static final Pattern BEFORE_SORT = MethodCode.anyOf("""
-        java/util/.*[.](<init>|add|addAll|removeAll|retainAll|size|isEmpty|contains)[(]
+        java/util/.*[.](<init>|add(All|First|Last)?|removeAll|retainAll|size|isEmpty|contains)[(]
         kotlin/collections/CollectionsKt.sorted[(]
         """);
     private static final Pattern EFFECT = MethodCode.anyOf("""
         (java/(util|io|nio)|com/google/common)/.*[.](add|put|set|remove|offer|push|poll|pop|merge|compute|write)
-        java/(util/.*([.]getAnd|AndGet|Random\\w*.next|Iterator.next)|lang/StringBu\\w+.(append|insert))
+        java/(util/.*([.]getAnd|AndGet|Random\\w*.next|Iterator.next)|lang/StringBu\\w+.(append|insert|repeat))
         org/kingcobra/bft/.*([.](put|set|update|remove|nextId|publish|after|at|call|require|refus\\w*)[(]|Exception.<)
         """);
 

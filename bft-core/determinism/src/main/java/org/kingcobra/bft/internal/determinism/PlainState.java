@@ -33,17 +33,18 @@ import org.objectweb.asm.tree.TypeInsnNode;
  */
 final class PlainState {
     /** These calls keep a callback for later. All others, such as {@code forEach}, run it at once. */
-    private static final Pattern KEEPING = Pattern.compile("org/kingcobra/|.*[.](add\\w*|put\\w*|set|of\\w*|entry|"
-            + "\\w+Of|to|andThen|compose|and|or|negate|comparing\\w*|memoize|lazy)[(]");
+    private static final Pattern KEEPING = Pattern.compile("org/kingcobra/|java/lang/StableValue|"
+            + ".*[.](add\\w*|put\\w*|set|of\\w*|entry|\\w+Of|to|andThen|compose|and|or|negate|comparing\\w*|memoize|lazy)[(]");
 
     /** The result of these calls, and each argument of their callbacks, is a part or a view of the first operand. */
     private static final Pattern PART = MethodCode.anyOf("""
             (java/util/(concurrent/(atomic/)?|stream/)?|com/google/common/(collect|cache)/|kotlin/collections/)(?!Ordering)[\\w$]+[.]NAME
-            java/lang/(Iterable.(iterator|forEach)|ThreadLocal.get)|kotlin/Lazy.getValue
+            java/lang/(Iterable.(iterator|forEach)|ThreadLocal.get|StableValue.orElse)|kotlin/Lazy.getValue
+            java/util/(Collections.(unmodifiable|synchronized|checked|new\\w*SetFromMap)|Random.from)
             """.replace(
                     "NAME",
                     "(get(?!Instance)|compute|values|keySet|entr|(list|descending)?[iI]terator|next[(]|sub|head|tail|first|last|floor"
-                            + "|ceiling|lower|higher|peek|element|descending|reversed|row|column|asMap|asList|stream|filter"
+                            + "|ceiling|lower|higher|peek|element|descending|reversed|sequenced|row|column|asMap|asList|stream|filter"
                             + "|sorted[(]|limit|skip|find|min|max|orElse|forEach|ifPresent|\\w+Match|requireNonNull)"));
 
     /** These calls pass parts of the first operand to a callback, but their results may be new. */
@@ -60,6 +61,7 @@ final class PlainState {
     private final ClassFiles files;
     private final ReachedCode reached;
     private final ValueUses uses;
+    private final HandedValues handed;
     private final Set<MethodCode> handlerCode = new HashSet<>();
     private final Set<Lasting> seen = new HashSet<>();
     private final Queue<Lasting> pending = new ArrayDeque<>();
@@ -73,6 +75,7 @@ final class PlainState {
         this.files = files;
         this.reached = reached;
         this.uses = new ValueUses(files, reached);
+        this.handed = new HandedValues(reached, uses);
     }
 
     /** The instructions by which a handler changes such state. */
@@ -109,7 +112,9 @@ final class PlainState {
     }
 
     private boolean runsLater(CodeSite callback) {
-        return uses.finalUses(List.of(callback)).stream()
+        List<CodeSite> holders = Stream.concat(Stream.of(callback), handed.gatherersWith(callback))
+                .toList();
+        return uses.finalUses(holders).stream()
                 .anyMatch(use -> runsInHandler(use.user())
                         || use.opcode() == Opcodes.AASTORE
                         || (use.user().calls(KEEPING) && !use.user().isConstructor()));
@@ -179,14 +184,16 @@ final class PlainState {
         if (use.position() == 0) {
             followParts(user, entry);
         }
+        handed.arguments(use).forEach(argument -> addArgument(argument, entry));
+        handed.results(use).forEach(result -> addPart(result, entry));
+        handed.collectorsThatFill(use).forEach(collector -> changes.add(entry == null ? collector : entry));
     }
 
     private void followParts(CodeSite user, @Nullable CodeSite entry) {
         boolean isPart = user.instruction().getOpcode() == Opcodes.AALOAD
                 || PART.matcher(files.signatureAt(user)).lookingAt();
         if (isPart) {
-            parts.add(user);
-            add(user, entry);
+            addPart(user, entry);
         }
         if (isPart || user.calls(MAPPING)) {
             IntStream.range(1, user.operands())
@@ -199,10 +206,18 @@ final class PlainState {
 
     private void addArguments(CodeSite callback, @Nullable CodeSite entry) {
         for (int i = 0; i < ValueUses.implementedMethod(callback).getArgumentCount(); i++) {
-            Use argument = new Use(callback, callback.operands() + i);
-            parts.addAll(uses.passedTo(argument));
-            follow(argument, entry);
+            addArgument(new Use(callback, callback.operands() + i), entry);
         }
+    }
+
+    private void addArgument(Use argument, @Nullable CodeSite entry) {
+        parts.addAll(uses.passedTo(argument));
+        follow(argument, entry);
+    }
+
+    private void addPart(CodeSite value, @Nullable CodeSite entry) {
+        parts.add(value);
+        add(value, entry);
     }
 
     /** Compilers and coverage agents fill fields of their own, whose names contain a dollar sign. */

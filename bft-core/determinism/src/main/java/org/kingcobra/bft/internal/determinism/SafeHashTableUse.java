@@ -14,6 +14,9 @@ enum SafeHashTableUse {
         . .*[.](contains(All|Key|Value|Entry|Row|Column)?|removeAll|retainAll|disjoint|frequency)[(]
         . java/(util/[^.]*|lang/Object)[.](equals|hash|hashCode|isNull|nonNull)[(]
         0 .*[.](add|addAll|put|putAll|putIfAbsent|replace|replaceAll|merge|compute\\w*|removeIf|set(Count|Property))[(]
+        0 java/util/(\\w+[.](add|put)(First|Last)|Properties.load(FromXML)?)[(]
+        1 java/util/(Properties|Hashtable).putAll[(]
+        [12] java/sql/\\w+[.](connect|getConnection|getPropertyInfo|setClientInfo)[(]
         0 (java/util|com/google/common)/.*[.](get|getOrDefault|getProperty|remove)[(]L
         0 java/util/stream/(.*[.]sorted|(Int|Long)Stream.(sum|min|max|average|summaryStatistics))[(][)]
         0 java/util/Collections.(min|max)[(]Ljava/util/Collection;[)]
@@ -23,15 +26,16 @@ enum SafeHashTableUse {
         0 kotlin/.*Kt.(sorted(Descending)?|toSorted(Set|Map)|toHashSet|(min|max)Or\\w+|any|none)[(][^;]*;[)]
         . kotlin/(collections/(MapsKt.getValue|CollectionsKt.sumOf(Int|Long))|jvm/internal/Intrinsics.areEqual)
         """, """
-        0 .*[.](size|isEmpty|isPresent|clear|count|contains\\w*|<init>|keySet|getKey|hasNext|add|addAll|putAll)[(]
+        0 .*[.](size|isEmpty|isPresent|clear|count|contains\\w*|<init>|keySet|sequencedKeySet|getKey|hasNext|add(All|First|Last)?|putAll)[(]
         . (java/.*[.](equals|hash|hashCode)|kotlin/jvm/internal/Intrinsics.areEqual)[(]
         """),
     /** The result has the same order and depth. */
     VIEW("""
         0 .*[.](keySet|values|entrySet|entries|elementSet|stringPropertyNames|stream|clone)[(]
+        0 java/util/\\w+[.](reversed|sequenced(KeySet|Values|EntrySet))[(]
         . java/util/stream/.*[.](map(To\\w+)?|flatMap\\w*|filter|boxed|asLongStream|distinct|concat)[(]
-        . java/util/(Collections.(unmodifiable|synchronized|newSetFromMap)|Objects.requireNonNull)
-        1 java/util/(LinkedHash(Map|Set).<init>|Optional.orElse[(])
+        . java/util/(Collections.(unmodifiable|synchronized|new(Sequenced)?SetFromMap)|Objects.requireNonNull)
+        1 java/util/((LinkedHash(Map|Set)|Properties).<init>|Optional.orElse[(])
         2 .*[.]getOrDefault[(]
         0 com/google/common/(base/Preconditions.checkNotNull|collect/Immutable(Set|Map).copyOf)
         . com/google/common/collect/(Sets.(union|difference|symmetricDifference|intersection)|(Sets|Maps).filter)
@@ -39,6 +43,7 @@ enum SafeHashTableUse {
         0 kotlin/jvm/internal/TypeIntrinsics.asMutable
         """, """
         0 .*[.](values|stream|iterator|copyOf|toList|findFirst)[(]
+        0 java/util/\\w+[.](reversed|sequencedValues|(first|last|pollFirst|pollLast)Entry)[(]
         0 java/util/(Collections.(unmodifiable|synchronized)|Objects.requireNonNull)
         1 java/util/(\\w+(Map|List).<init>|(stream/Stream|Optional).map[(])
         2 .*[.]getOrDefault[(]
@@ -53,18 +58,22 @@ enum SafeHashTableUse {
         \\d+ (java/util/|com/google/common/collect/Immutable)(List|Optional).of
         \\d*[13579] ((java/util/|com/google/common/collect/Immutable)Map.(of|entry)|kotlin/TuplesKt.to)[(]
         """, """
-        0 .*[.]entrySet[(]
+        0 .*[.](entrySet|sequencedEntrySet)[(]
         \\d*[13579] java/util/Map.(of|entry)[(]
         [12] java/util/stream/Collectors.(groupingBy|partitioningBy|to\\w*Map)
         """),
     /** The result is something that the operand holds. */
     UNWRAP("(?!)", """
         0 .*[.](get|getOrDefault|getValue|next|remove|put|putIfAbsent|computeIfAbsent|orElse\\w*|apply|invoke)[(]
+        0 java/util/\\w+[.](get|remove|put)(First|Last)[(]
         0 (java/util/Map.ofEntries|kotlin/collections/MapsKt.(map|mutableMap)Of)[(]
         1 java/util/(stream/\\w+.(collect|flatMap\\w*)|Optional.orElseGet)[(]
         """),
     /** The receiver now holds the operand. */
-    STORE("2 java/util/.*Map.(put|putIfAbsent)[(]|1 java/util/\\w*List.add[(]", "2 java/util/.*Map.put[(]"),
+    STORE("""
+        2 java/util/.*Map.put(IfAbsent|First|Last)?[(]
+        1 java/util/\\w*List.add(First|Last)?[(]
+        """, "2 java/util/.*Map.put(First|Last)?[(]"),
     /** The receiver now holds the result of the operand, which the call also returns. */
     STORE_RESULT("(?!)", "2 java/util/.*Map.computeIfAbsent[(]"),
     /** The call passes what the operand holds to a function, as the last argument. */

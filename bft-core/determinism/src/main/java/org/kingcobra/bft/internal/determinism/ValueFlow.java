@@ -30,10 +30,12 @@ final class ValueFlow extends SourceInterpreter {
     /** The message of an exception is no part of a signed result. */
     private static final Pattern LOGGING = MethodCode.anyOf("""
         org/(slf4j|apache/(commons/)?logging)/
-        java/(util/logging/|lang/System.Logger)
+        java/(util/logging/|lang/System.Logger|lang/IO.print)
         com/google/common/flogger/
         java/lang/[A-Za-z]*(Exception|Error).<init>
         """);
+
+    private static final Pattern PRINTING = Pattern.compile("java/io/PrintStream[.](?!charset)");
 
     /** These calls only compute a value from their operands. */
     private static final Pattern COMPUTING = MethodCode.anyOf("""
@@ -98,7 +100,7 @@ final class ValueFlow extends SourceInterpreter {
 
     boolean isLogging(AbstractInsnNode call) {
         return MethodCode.matches(LOGGING, call)
-                || (MethodCode.signature(call).startsWith("java/io/PrintStream.")
+                || (MethodCode.matches(PRINTING, call)
                         && sources(call, 0).stream()
                                 .allMatch(source -> source instanceof FieldInsnNode field
                                         && field.owner.equals("java/lang/System")));

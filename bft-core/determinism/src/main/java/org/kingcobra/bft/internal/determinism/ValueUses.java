@@ -27,14 +27,18 @@ final class ValueUses {
             scala/collection/mutable/\\w+[.](NAME|[$](plus|minus)[$]eq)
             (java/util|com/google/common/util)/concurrent/(atomic/)?\\w+[.]((in|de)crement|getAnd|compareAnd|accumulate|lazySet|reset)
             java/util/(BitSet.(flip|and|or|xor)|Collections.(reverse[(]|swap|rotate|copy))
-            java/util/(\\w*Random|random/\\w+)[.](next|ints|longs|doubles)
+            java/util/(\\w*Random|random/\\w+)[.](next|ints|longs|doubles|equiDoubles)
+            java/lang/(StringBu\\w+.(repeat|reverse)|StableValue.(trySet|setOrThrow|orElseSet))[(]
             java/io/(ByteArrayOutputStream|StringWriter).write[(]
             """.replace("NAME", CHANGING_NAME));
 
     /** These changes also show the old contents, although the caller may ignore their results. */
     private static final Pattern SHOWING = Pattern.compile(".*[.](compute|removeIf|replaceAll|drainTo)");
 
+    private static final Pattern COPYING_CHARS = Pattern.compile("java/(lang|nio)/\\w+[.]getChars[(]");
+
     private static final int ARRAY_COPY_TARGET = 2;
+    private static final int CHARS_TARGET = 3;
 
     /** An operand of an instruction. That of a method reference may be an argument of a later call. */
     record Use(CodeSite user, int position) {
@@ -143,6 +147,8 @@ final class ValueUses {
         String signature = files.signatureAt(use.user());
         if (signature.startsWith("java/lang/System.arraycopy(")) {
             return use.position() == ARRAY_COPY_TARGET;
+        } else if (use.user().calls(COPYING_CHARS)) {
+            return use.position() == CHARS_TARGET;
         } else if (use.position() > 0) {
             return signature.startsWith("java/util/Collections.shuffle(");
         }

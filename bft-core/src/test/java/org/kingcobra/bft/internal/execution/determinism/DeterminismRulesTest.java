@@ -77,6 +77,9 @@ class DeterminismRulesTest {
                 static HashSet<?> toHashSet(Iterable<?> all) { return null; }
             com.library | Seats | class Bits { long all; public void add(int n) { all += 1L << n; } \
                 public long count() { return all; } long asked; public long cached() { return asked++ * 0; } }
+            com.library | Pools | class Pool { public Pool(Properties settings) {} } \
+                static Pool open(String url, Properties settings) { return null; } \
+                static String print(Properties settings) { return ""; }
             com.library | Text | static Set<String> words() { return Set.of("a", "b"); } \
                 static Object first(Set<?> all) { return all.iterator().next(); } \
                 static String upper(String text) { assert text != null; return text.toUpperCase() + words(); } \
@@ -100,6 +103,8 @@ class DeterminismRulesTest {
         options.add(writeService(
                 folder, "Stamps", "com.library.Text.stamp() + f()", "long f() { return com.library.Text.stamp(); }"));
         options.add(writeService(folder, "Capitals", "com.library.Text.upper(ask.text())", ""));
+        options.add(writeDatabase(folder, "Pooled", "Pools.open(null, all) == new Pools.Pool(all)"));
+        options.add(writeDatabase(folder, "Printed", "Pools.print(all)"));
         for (List<String> row : rows(LIBRARIES)) {
             String source = "package %s; import java.util.*; public interface %s { %s }"
                     .formatted(row.get(0), row.get(1), row.get(2));
@@ -156,6 +161,23 @@ class DeterminismRulesTest {
                 Sets.filter(
                         CheckedFactory.of(checked).orElseThrow().arguments().keySet(),
                         name -> name.contains("default")));
+    }
+
+    @Test
+    void aDatabaseMayConfigureItsLibrariesWithProperties() throws ReflectiveOperationException {
+        Class<?> pooled = loader.loadClass("com.example.Pooled");
+        Class<?> printed = loader.loadClass("com.example.Printed");
+        Object factory = new Object();
+        String report = String.valueOf(
+                assertThrows(IllegalArgumentException.class, () -> DeterminismCheck.ofDatabase("a", printed, factory))
+                        .getMessage());
+
+        assertTrue(report.contains("the order"), report);
+        assertEquals(
+                Set.of(pooled.getName()),
+                Sets.filter(
+                        DeterminismCheck.ofDatabase("a", pooled, factory).hashes().keySet(),
+                        name -> name.startsWith("com.example.")));
     }
 
     @Test
@@ -224,6 +246,12 @@ class DeterminismRulesTest {
 
     private static String writeService(Path folder, String name, String answer, String members) throws IOException {
         String source = SERVICE.replace("PROBE", name).replace("ANSWER", answer).replace("MEMBERS", members);
+        return Files.writeString(folder.resolve(name + ".java"), source).toString();
+    }
+
+    private static String writeDatabase(Path folder, String name, String use) throws IOException {
+        String source = "package com.example; import com.library.Pools; public class " + name
+                + " { java.util.Properties all = new java.util.Properties(); Object opened = " + use + "; }";
         return Files.writeString(folder.resolve(name + ".java"), source).toString();
     }
 
