@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.launcher.Launcher;
+import org.kingcobra.testing.Programs;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import picocli.CommandLine;
@@ -39,6 +40,7 @@ import tools.jackson.databind.type.LogicalType;
 @Tag("full")
 class DeploymentTest {
     private static final Path FOLDER = Path.of("../../docs/deploy");
+    private static final String PAGE = "../how-to/deploy.md";
 
     /** The model keeps unknown fields in a map, unless it is told otherwise. */
     private static final ObjectMapper STRICT = JsonMapper.builder()
@@ -106,6 +108,55 @@ class DeploymentTest {
                 job.replace("\"True\"", "true"),
                 job.replace(": 20", ": '20'"))) {
             assertThrows(DatabindException.class, () -> parse(wrong, Job.class));
+        }
+    }
+
+    /** Calls the page's function {@code change}, and returns the calls of Helm and kubectl that do more than read. */
+    private static List<String> callsOfChange(int helmStatus, String generation) throws IOException {
+        Matcher functions = Pattern.compile("(?s)```bash\n(chart=.*?)```").matcher(text(PAGE));
+        assertTrue(functions.find());
+        String programs = """
+                helm() { echo "helm $1 $2"; return $HELM_STATUS; }
+                kubectl() {
+                  case "$*" in
+                    get*metadata.generation*) printf %s "$GENERATION" ;;
+                    get*status.updateRevision*) printf a-new ;;
+                    *) echo "$*" ;;
+                  esac
+                }
+                """;
+        ProcessBuilder bash = new ProcessBuilder("bash", "-c", programs + functions.group(1) + "change a --set b=c");
+        bash.environment().put("HELM_STATUS", Integer.toString(helmStatus));
+        bash.environment().put("GENERATION", generation);
+        return Programs.run(helmStatus, bash).lines().toList();
+    }
+
+    /** An earlier deletion would bring the pod back with its old settings. */
+    @Test
+    void aChangeDeletesAnOutdatedPodOnceKubernetesKnowsTheNewSettings() throws IOException {
+        assertEquals(
+                List.of(
+                        "helm upgrade a",
+                        "wait --for jsonpath={.status.observedGeneration}=7 --timeout 5m statefulset/a",
+                        "delete pod --ignore-not-found -l app.kubernetes.io/instance=a,"
+                                + "app.kubernetes.io/component=replica,controller-revision-hash!=a-new"),
+                callsOfChange(0, "7"));
+    }
+
+    @Test
+    void aChangeDeletesNoPodIfItFailsOrItsReleaseHasNoReplica() throws IOException {
+        assertEquals(List.of("helm upgrade a"), callsOfChange(1, "7"));
+        assertEquals(List.of("helm upgrade a"), callsOfChange(0, ""));
+    }
+
+    @Test
+    void aLostVoterIsDeclaredInTheFolderOfTheChartsReplica() throws IOException {
+        for (String file : List.of(PAGE, "chart/templates/NOTES.txt")) {
+            Matcher command = Pattern.compile("-- kingcobra (lost-voter .* --data (\\S+))")
+                    .matcher(text(file));
+            assertTrue(command.find(), file);
+            assertParses(Splitter.on(' ').splitToStream(command.group(1).replace("ID", "3")));
+            assertTrue(text("chart/templates/replica.yaml").contains("- --data=" + command.group(2) + "\n"), file);
         }
     }
 
