@@ -31,6 +31,11 @@ final class HandedValues {
     private static final Pattern ACCUMULATING =
             Pattern.compile("java/util/stream/(Gatherers?[.]|Collector.of[(]|\\w*Stream.collect[(])");
 
+    /** The methods of {@code Gatherer} and {@code Collector} that return such a supplier, and those other callbacks. */
+    private static final Set<String> STARTS = Set.of("initializer", "supplier");
+
+    private static final Set<String> STEPS = Set.of("integrator", "accumulator", "combiner", "finisher");
+
     private static final Pattern BINDING = Pattern.compile("java/lang/ScopedValue([$]Carrier)?[.]where[(]");
     private static final Pattern BOUND = Pattern.compile("java/lang/ScopedValue([$]Carrier)?[.](get|orElse)");
     private static final Pattern LAZY =
@@ -62,7 +67,7 @@ final class HandedValues {
         }
         Stream<CodeSite> accumulating = isCall(user, REDUCE) && use.position() == 1
                 ? Stream.of(user)
-                : takersOfSupplied(use).filter(call -> isCall(call, ACCUMULATING));
+                : takersOfSupplied(use).flatMap(this::accumulatorsAt);
         return accumulating
                 .flatMap(this::ingredientsOf)
                 .filter(callback -> callback.isLambda() && !isLambda(callback, SUPPLIER))
@@ -98,6 +103,19 @@ final class HandedValues {
     /** The calls that make a gatherer of a callback. It runs when a stream uses their result. */
     Stream<CodeSite> gatherersWith(CodeSite callback) {
         return takersOf(callback).filter(call -> call.calls(GATHERER));
+    }
+
+    /** The instructions that take the other callbacks: the call that takes the supplier, or the returns of its class. */
+    private Stream<CodeSite> accumulatorsAt(CodeSite taker) {
+        if (!isReturnOf(taker, STARTS)) {
+            return Stream.of(taker).filter(call -> isCall(call, ACCUMULATING));
+        }
+        return reached.sites().stream()
+                .filter(site -> site.code().owner().equals(taker.code().owner()) && isReturnOf(site, STEPS));
+    }
+
+    private static boolean isReturnOf(CodeSite site, Set<String> methods) {
+        return site.instruction().getOpcode() == Opcodes.ARETURN && methods.contains(site.code().method().name);
     }
 
     private Stream<CodeSite> takersOfSupplied(Use use) {
