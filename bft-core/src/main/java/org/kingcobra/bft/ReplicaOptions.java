@@ -303,7 +303,7 @@ public final class ReplicaOptions {
      * sure that the other folders are neither copies nor the wrong volumes. See docs/how-to/recover.md.
      *
      * @param declarations today's date, by the id of each absent voter. A declaration counts only within a day of its
-     *     date, so a forgotten one does not cover a later accident
+     *     date, so a forgotten one does not cover a later accident. {@code kingcobra lost-voter} needs no restart
      * @return a copy with the new value
      */
     public ReplicaOptions withLostVoters(Map<Integer, LocalDate> declarations) {

@@ -16,7 +16,8 @@ class ReviewedJdkTest {
                 present <= REVIEWED,
                 "The determinism check was reviewed up to Java " + REVIEWED + ", but this build runs on Java " + present
                         + ". In java.base of this JDK's lib/src.zip, read each type and member with an @since tag above "
-                        + REVIEWED + ". Give it a rule and a line in idioms.txt if it reads the host, hands out a part of"
+                        + REVIEWED
+                        + ". Give it a rule and a line in idioms.txt if it reads the host, hands out a part of"
                         + " an object or changes one, as bft-core/determinism/README.md describes under 'Review a new"
                         + " JDK'. Then raise ReviewedJdkTest.REVIEWED.");
     }

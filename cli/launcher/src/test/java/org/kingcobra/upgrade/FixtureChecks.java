@@ -9,12 +9,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.ThrowingConsumer;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.testing.FileTrees;
 
 /**
  * Opens each part of an archive of fixtures with a later release. What ends on a checkpoint must open directly. A log tail must
@@ -35,6 +38,7 @@ record FixtureChecks(int number, Path archive, Callable<ReleaseJvm> writer, Rele
                         "a cleanly stopped embedded group opens",
                         set -> set.assertEmbeddedAnswers(reader, "embedded-clean")),
                 check("a killed embedded group opens after a clean stop", this::killedEmbeddedGroup),
+                check("a rehearsal passes, and changes no file", this::rehearsal),
                 check("a halted group continues", this::haltedGroup),
                 check("a stopped group opens after its switch", this::stoppedGroup),
                 check("a backup is recovered", this::backup));
@@ -60,9 +64,25 @@ record FixtureChecks(int number, Path archive, Callable<ReleaseJvm> writer, Rele
         set.assertEmbeddedAnswers(reader, "embedded-killed");
     }
 
+    /** The stopped replica and the backup of release 1 have a tail. */
+    private void rehearsal(FixtureSet set) throws IOException {
+        Map<Path, Digest> before = FileTrees.contents(set.folder());
+        String config = "--config=" + set.resolve("group/acme/group.yaml");
+        for (String part : List.of("group.backup", "group/cedar/replica-2", "halted/acme/replica-0")) {
+            assertContains(
+                    "Nothing would stop a replica",
+                    reader.succeed("rehearse-upgrade", "--from", set.resolve(part), config, set.service()));
+        }
+        CommandRun without = reader.run("rehearse-upgrade", "--from", set.resolve("group.backup"), config);
+        assertEquals(ExitCode.FOUND_WRONG, without.status(), without::toString);
+        assertContains("of the service shop", without.out());
+        assertEquals(before, FileTrees.contents(set.folder()));
+    }
+
+    /** Its service is compiled again, to other instructions. */
     private void haltedGroup(FixtureSet set) throws IOException {
         assumeTrue(isSwitch(), "the group has halted for a later release");
-        try (PartyGroup group = set.group("halted")) {
+        try (PartyGroup group = new PartyGroup(set.resolve("halted"), set.recompiledService()).onFreePorts()) {
             Path data = group.folder("acme").resolve("replica-0");
             CommandRun rehearsal =
                     reader.run("recover", "--rehearse", "--from", data, group.config("acme"), set.service());

@@ -65,6 +65,13 @@ record FixtureSet(int number, Path folder) {
         return List.of("--service=Shop", "--class-path=" + resolve("app/app.jar"));
     }
 
+    /** The same source, as another compiler might translate it. */
+    List<String> recompiledService() throws IOException {
+        Path classes = Files.createDirectory(resolve("recompiled"));
+        Programs.javac(resolve("app"), classes, "-XDstringConcat=inline");
+        return List.of("--service=Shop", "--class-path=" + classes);
+    }
+
     PartyGroup group(String part) throws IOException {
         return new PartyGroup(resolve(part), service()).onFreePorts();
     }

@@ -106,7 +106,7 @@ public final class ServiceOptions {
                     added.equals("none"),
                     "a state machine replaces the standard services: remove --add-standard-services");
             all.addAll(0, StandardServices.withRequestIds(others, settings));
-        } else if (typed.isEmpty() || !settings.isEmpty()) {
+        } else if (classes.isEmpty() || !settings.isEmpty()) {
             all.addAll(0, StandardServices.mounts(settings, added));
         }
         return all;

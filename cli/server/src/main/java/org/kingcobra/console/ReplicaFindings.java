@@ -266,7 +266,7 @@ public final class ReplicaFindings {
                     case STOPPED -> "stopping. Read its log, and start the process again.";
                     case STARTING ->
                         "starting. Start all voters, because a folder that is empty or more than 15 minutes old needs them."
-                                + " If one is lost for good, see --lost-voter in docs/how-to/recover.md.";
+                                + " If one is lost for good, run 'kingcobra lost-voter ID' on this replica's host.";
                     case STUCK ->
                         "its event loop has stalled for a minute or more. Take a thread dump, and restart the process.";
                     case BUSY -> "its event loop has stalled for five seconds. Look for a slow service or a full heap.";

@@ -40,7 +40,12 @@ public final class KingCobra {
                     SchemaCommand.class,
                     VersionCommand.class),
             CommandGroup.of(
-                    "Change and recover a group", GovernCommand.class, RehearseUpgradeCommand.class, BackupCommand.class, RecoverCommand.class, LostVoterCommand.class),
+                    "Change and recover a group",
+                    GovernCommand.class,
+                    RehearseUpgradeCommand.class,
+                    BackupCommand.class,
+                    RecoverCommand.class,
+                    LostVoterCommand.class),
             CommandGroup.of(
                     "Find corrupt nodes",
                     ConvictionsCommand.class,

@@ -20,7 +20,6 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.Memberships.MembershipChange;
-import org.kingcobra.bft.internal.execution.governance.Sanctions;
 import org.kingcobra.bft.internal.execution.governance.ServiceRange;
 import org.kingcobra.bft.internal.execution.governance.ServiceVersions;
 import org.kingcobra.bft.internal.execution.typed.Dispatcher;

@@ -155,7 +155,8 @@ public final class UpgradeRehearsal {
                 GroupState state = executor.state();
                 new HeapCheck(HeapShares.ofThisMachine(replicasInOneJvm()), state.currentLimits())
                         .refusal(state.storage().usedBytes())
-                        .ifPresent(reason -> obstacles.add("a replica with the options of this JVM stops, because " + reason));
+                        .ifPresent(reason ->
+                                obstacles.add("a replica with the options of this JVM stops, because " + reason));
                 var _ = executor.apply(new DecidedBatch(state.sequence() + 1, List.of()));
                 StateImage migrated = executor.snapshot();
                 restore(next.get(), migrated, "the migrated state");

@@ -452,7 +452,9 @@ class ConvictionsTest {
                     .orThrow();
         }
 
-        assertEquals(OptionalInt.empty(), group.executor.state().rankToTakeOver(KEYS.get(4).id()));
+        assertEquals(
+                OptionalInt.empty(),
+                group.executor.state().rankToTakeOver(KEYS.get(4).id()));
     }
 
     @Test

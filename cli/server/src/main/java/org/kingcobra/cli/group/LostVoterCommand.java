@@ -21,9 +21,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "lost-voter",
-        description = "Ends the wait of this host's replicas for a voter that is lost for good, without a restart. Run it on"
-                + " the host of each waiting replica, as a user who may write to its data folder. First make sure that"
-                + " the folders are neither copies nor the wrong volumes: commands that only that voter holds are lost.")
+        description =
+                "Ends the wait of this host's replicas for a voter that is lost for good, without a restart. Run it on"
+                        + " the host of each waiting replica, as a user who may write to its data folder. First make sure that"
+                        + " the folders are neither copies nor the wrong volumes: commands that only that voter holds are lost.")
 public final class LostVoterCommand extends Subcommand {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -86,7 +87,8 @@ public final class LostVoterCommand extends Subcommand {
     private boolean declare(Path folder, List<Integer> awaited) throws IOException, InterruptedException {
         String replica = "the replica in " + folder;
         if (!awaited.containsAll(voters)) {
-            warn(replica + " waits for the voters " + awaited + ", and not for " + voters + ". Nothing has changed there");
+            warn(replica + " waits for the voters " + awaited + ", and not for " + voters
+                    + ". Nothing has changed there");
             return false;
         }
         for (int voter : voters.stream().distinct().toList()) {

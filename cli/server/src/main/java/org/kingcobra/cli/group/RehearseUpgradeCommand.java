@@ -49,6 +49,7 @@ public final class RehearseUpgradeCommand extends Subcommand {
     private Optional<Path> configFile = Optional.empty();
 
     @Option(names = "--keys", paramLabel = "FOLDER", description = "is ignored, because no key is needed")
+    @SuppressWarnings("UnusedVariable") // A replica's options must parse unchanged.
     private Optional<Path> keys = Optional.empty();
 
     @Mixin
@@ -68,7 +69,8 @@ public final class RehearseUpgradeCommand extends Subcommand {
             } catch (IllegalArgumentException | UsageException e) {
                 obstacles.add(String.valueOf(e.getMessage()));
             }
-            UpgradeRehearsal.Checkpoint tried = rehearsal.run(LostGroup.withRequestIds(mounts(rehearsal.group(), obstacles), config));
+            UpgradeRehearsal.Checkpoint tried =
+                    rehearsal.run(LostGroup.withRequestIds(mounts(rehearsal.group(), obstacles), config));
             obstacles.addAll(rehearsal.obstacles());
             report(tried, obstacles);
             return obstacles.isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
@@ -80,11 +82,13 @@ public final class RehearseUpgradeCommand extends Subcommand {
     private List<Mount> mounts(GroupRecord group, List<String> obstacles) {
         Optional<List<Mount>> standard =
                 replica.services.isEmpty() && configFile.isEmpty() ? StandardServices.of(group) : Optional.empty();
-        return standard.orElseGet(() -> replica.services.mountsThatLoad(group.settings(), group.genesis(), obstacles::add));
+        return standard.orElseGet(
+                () -> replica.services.mountsThatLoad(group.settings(), group.genesis(), obstacles::add));
     }
 
     private void report(UpgradeRehearsal.Checkpoint tried, List<String> obstacles) {
-        show("Rehearsed the switch from " + Release.describe(tried.release()) + " to " + Release.describe(Release.NUMBER)
+        show("Rehearsed the switch from " + Release.describe(tried.release()) + " to "
+                + Release.describe(Release.NUMBER)
                 + " on the checkpoint of batch " + tried.sequence() + ", of "
                 + tried.agreedTime().truncatedTo(ChronoUnit.SECONDS) + ".");
         if (tried.laterBatches() > 0) {

@@ -1,35 +1,19 @@
 package org.kingcobra.cli.group;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
-import org.kingcobra.bft.KeyFolder;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.ReplicaServer;
-import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.model.Address;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
-import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.monitor.MonitorServer;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -156,9 +140,7 @@ final class ReplicaArguments {
                 .withLeaderTimeout(Duration.ofMillis(leaderTimeoutMillis))
                 .withLeaderTerm(Duration.ofMillis(leaderTermMillis))
                 .withConfirmedTime(confirmedDate.atStartOfDay(ZoneOffset.UTC).toInstant());
-        ReplicaOptions options = ReplicaOptions.DEFAULT
-                .withSettings(settings)
-                .withLostVoters(lostVoters);
+        ReplicaOptions options = ReplicaOptions.DEFAULT.withSettings(settings).withLostVoters(lostVoters);
         options = listen.map(Address::parse).map(options::withListen).orElse(options);
         options = data.map(options::withData).orElse(options);
         options = history.map(options::withHistory).orElse(options);

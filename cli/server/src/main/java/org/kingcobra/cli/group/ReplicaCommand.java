@@ -2,36 +2,25 @@ package org.kingcobra.cli.group;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.monitor.MonitorServer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 @Command(
         name = "replica",
@@ -83,7 +72,9 @@ public final class ReplicaCommand extends Subcommand {
 
     /** Until then, somebody may have edited the settings in group.yaml. A new volume may hold a folder lost+found. */
     private boolean hasStartedBefore(GroupConfig config) {
-        String[] files = arguments.data.orElseGet(() -> GroupFolder.replica(config.keyFolder(), id))
+        String[] files = arguments
+                .data
+                .orElseGet(() -> GroupFolder.replica(config.keyFolder(), id))
                 .toFile()
                 .list();
         return files != null && Stream.of(files).anyMatch(name -> !name.equals("lost+found"));
@@ -122,7 +113,9 @@ public final class ReplicaCommand extends Subcommand {
                 "unknown --id: expected one of the ids %s, got %s",
                 config.addresses().keySet(),
                 id);
-        return arguments.options().withIdentity(config.identity(arguments.key.orElse(config.keys().nameOfReplica(id))));
+        return arguments
+                .options()
+                .withIdentity(config.identity(arguments.key.orElse(config.keys().nameOfReplica(id))));
     }
 
     private int serve(ReplicaServer server) throws InterruptedException {

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.group;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -35,6 +38,7 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.internal.runtime.remote.LostVoters;
 import org.kingcobra.bft.internal.storage.log.FileStorage;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog;
@@ -92,6 +96,33 @@ class RecoverCommandIT {
             expect(2, "recover --rehearse --from ~/group.yaml --config ~/group.yaml", "not a backup");
             expect(2, "recover --rehearse --from ~/stale", "--config");
             assertFalse(Files.exists(folder.resolve("new")));
+        }
+    }
+
+    private static void declare(int status, String part, String... words) {
+        CommandRun run = CommandRun.of(ObjectArrays.concat("lost-voter", words));
+        assertEquals(status, run.status(), run::toString);
+        assertTrue((run.out() + run.err()).contains(part), run::toString);
+    }
+
+    @Test
+    void oneCommandEndsTheWaitForALostVoterWithoutARestart() throws Exception {
+        try (LoopbackGroup group = LoopbackGroup.in(folder)) {
+            String config = "--config=" + folder.resolve("group.yaml");
+            declare(2, "no folder", "3", config);
+            List<Integer> waiting = List.of(0, 1, 2);
+            waiting.forEach(id -> group.join(id, ReplicaOptions.DEFAULT, NOTES));
+            for (int id : waiting) {
+                await().atMost(LoopbackGroup.WAIT)
+                        .until(() -> LostVoters.awaitedIn(folder.resolve("replica-" + id))
+                                .equals(List.of(3)));
+            }
+            declare(1, "waits for the voters [3], and not for [2]", "2", config);
+            declare(0, "no longer waits for voter 3", "3", "--data=" + folder.resolve("replica-0"));
+            declare(0, "replica-1 no longer waits", "3", config);
+
+            assertEquals(1, group.awaitReady().client(ALICE).call(new Add()));
+            declare(2, "no replica waits", "3", config);
         }
     }
 

@@ -117,7 +117,10 @@ final class ModelConvictions {
                     each.lift = Optional.of(new Conviction.Lift(step.sequence(), timeOf(step), lift.getReason())));
             if (sanctioned.keys().contains(key)) {
                 sanctioned = new Confirmation(
-                        sanctioned.keys().stream().filter(other -> !other.equals(key)).toList(), ByteString.EMPTY);
+                        sanctioned.keys().stream()
+                                .filter(other -> !other.equals(key))
+                                .toList(),
+                        ByteString.EMPTY);
                 confirmed.clear();
             }
         };
@@ -137,9 +140,12 @@ final class ModelConvictions {
                 CoreRefusal.CONFIRMATION_MALFORMED);
         confirmed.put(
                 step.sender(),
-                new Confirmation(IntStream.range(0, keys)
-                        .mapToObj(i -> new ClientId(list.substring(i * ClientId.BYTES, (i + 1) * ClientId.BYTES)))
-                        .toList(), rest));
+                new Confirmation(
+                        IntStream.range(0, keys)
+                                .mapToObj(
+                                        i -> new ClientId(list.substring(i * ClientId.BYTES, (i + 1) * ClientId.BYTES)))
+                                .toList(),
+                        rest));
         count();
     }
 
@@ -184,7 +190,8 @@ final class ModelConvictions {
                 ? List.of()
                 : members.newest().members().values().stream()
                         .filter(member -> member.party().equals(party))
-                        .filter(member -> member.isStandby() && !sanctioned.keys().contains(member.key()))
+                        .filter(member ->
+                                member.isStandby() && !sanctioned.keys().contains(member.key()))
                         .map(Member::key)
                         .sorted(Comparator.comparing(key -> attendance.of(key).present(), Comparator.reverseOrder()))
                         .toList();
@@ -247,7 +254,8 @@ final class ModelConvictions {
         List<ClientId> convicted = convictedMembers();
         Confirmation own = new Confirmation(convicted, convicted.isEmpty() ? ByteString.EMPTY : refutation);
         ByteString confirmation = CoreCommandProto.newBuilder()
-                .setConfirmConvicted(ByteString.copyFrom(Lists.transform(convicted, ClientId::key)).concat(own.refutation()))
+                .setConfirmConvicted(ByteString.copyFrom(Lists.transform(convicted, ClientId::key))
+                        .concat(own.refutation()))
                 .build()
                 .toByteString();
         for (Member member : members.newest().members().values()) {

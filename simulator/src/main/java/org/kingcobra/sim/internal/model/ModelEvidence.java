@@ -186,7 +186,8 @@ final class ModelEvidence {
                     CoreRefusal.REPLY_IS_TRUE);
             List<ByteString> truth = results.getOrDefault(batch.getSequence(), List.of());
             if (!truth.isEmpty()) {
-                Digest hash = Digest.hasher().add(truth.get(0)).add(truth.get(1)).digest();
+                Digest hash =
+                        Digest.hasher().add(truth.get(0)).add(truth.get(1)).digest();
                 refutation = ByteString.copyFrom(Longs.toByteArray(hash.prefix()));
             }
         }

@@ -115,7 +115,8 @@ final class HandedValues {
     }
 
     private static boolean isReturnOf(CodeSite site, Set<String> methods) {
-        return site.instruction().getOpcode() == Opcodes.ARETURN && methods.contains(site.code().method().name);
+        return site.instruction().getOpcode() == Opcodes.ARETURN
+                && methods.contains(site.code().method().name);
     }
 
     private Stream<CodeSite> takersOfSupplied(Use use) {

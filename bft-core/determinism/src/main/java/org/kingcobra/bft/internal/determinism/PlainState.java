@@ -33,8 +33,9 @@ import org.objectweb.asm.tree.TypeInsnNode;
  */
 final class PlainState {
     /** These calls keep a callback for later. All others, such as {@code forEach}, run it at once. */
-    private static final Pattern KEEPING = Pattern.compile("org/kingcobra/|java/lang/StableValue|"
-            + ".*[.](add\\w*|put\\w*|set|of\\w*|entry|\\w+Of|to|andThen|compose|and|or|negate|comparing\\w*|memoize|lazy)[(]");
+    private static final Pattern KEEPING = Pattern.compile(
+            "org/kingcobra/|java/lang/StableValue|"
+                    + ".*[.](add\\w*|put\\w*|set|of\\w*|entry|\\w+Of|to|andThen|compose|and|or|negate|comparing\\w*|memoize|lazy)[(]");
 
     /** The result of these calls, and each argument of their callbacks, is a part or a view of the first operand. */
     private static final Pattern PART = MethodCode.anyOf("""

@@ -13,8 +13,8 @@ import org.kingcobra.bft.model.Digest;
  *     that it names, by its absolute name
  */
 public record ServiceCode(String service, int version, SortedMap<String, Long> hashes) {
-    /** Raise this number when equal class files get other hashes. Otherwise replicas would refuse the library's upgrade. */
-    public static final int ALGORITHM = 2;
+    /** Raise this number when equal class files get other hashes. Otherwise replicas would refuse a patch release. */
+    public static final int ALGORITHM = 3;
 
     /** The 16 hexadecimal digits by which a declaration names exactly this code. */
     public String id() {

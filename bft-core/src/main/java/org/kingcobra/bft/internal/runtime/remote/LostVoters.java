@@ -13,7 +13,6 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -100,7 +99,8 @@ public final class LostVoters {
         dated.forEach((voter, date) -> {
             String start = "replica " + replicaId + " has the declaration --lost-voter " + voter + "=" + date;
             if (!others.contains(voter)) {
-                log.accept(start + ", which has no effect, because the other voters are " + others + ". Correct the id");
+                log.accept(
+                        start + ", which has no effect, because the other voters are " + others + ". Correct the id");
             } else if (!isCurrent(date)) {
                 log.accept(start + ", which has no effect, because today is " + today()
                         + ". A declaration counts only within a day of its date: remove it");
@@ -135,7 +135,8 @@ public final class LostVoters {
         if (voters.isEmpty()) {
             log.accept("replica " + replicaId + " has ended its wait for absent voters: " + times);
         } else if (!awaited.containsAll(voters)) {
-            log.accept("replica " + replicaId + " waits for the voters " + voters + ", which may hold later commands: " + times
+            log.accept("replica " + replicaId + " waits for the voters " + voters + ", which may hold later commands: "
+                    + times
                     + ". A folder that is empty, or more than " + RollCall.FOLDER_AGE_MAX.toMinutes()
                     + " minutes from the clock, needs all voters. Start them, or correct the clock. If one is lost for good,"
                     + " and this folder is neither a copy nor the wrong volume, run 'kingcobra lost-voter "

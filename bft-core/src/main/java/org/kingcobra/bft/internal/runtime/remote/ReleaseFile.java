@@ -55,7 +55,8 @@ final class ReleaseFile {
                 .orElse(ReleaseHistory.EMPTY);
         ReleaseHistory next = earlier.afterStart(replica.replicaId(), mounts);
         if (!next.equals(earlier)) {
-            ByteString content = codec.encode(new Content(groupId, ServiceCode.ALGORITHM, next, Optional.of(Platform.own())));
+            ByteString content =
+                    codec.encode(new Content(groupId, ServiceCode.ALGORITHM, next, Optional.of(Platform.own())));
             replica.onceServicesFit(() -> {
                 try {
                     BootFile.writeChecked(file, content);

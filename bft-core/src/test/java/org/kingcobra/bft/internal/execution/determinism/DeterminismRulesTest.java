@@ -176,7 +176,9 @@ class DeterminismRulesTest {
         assertEquals(
                 Set.of(pooled.getName()),
                 Sets.filter(
-                        DeterminismCheck.ofDatabase("a", pooled, factory).hashes().keySet(),
+                        DeterminismCheck.ofDatabase("a", pooled, factory)
+                                .hashes()
+                                .keySet(),
                         name -> name.startsWith("com.example.")));
     }
 
