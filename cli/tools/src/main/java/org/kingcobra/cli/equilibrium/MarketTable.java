@@ -69,7 +69,7 @@ final class MarketTable {
         }
         table.checkPoints(Streams.concat(Stream.of(budgetColumn), supplyColumn.stream(), utilityColumns.stream())
                 .toList());
-        table.checkOneCurrency(used);
+        table.checkUniform(Table.CURRENCY, used);
     }
 
     /** How the table is read, in one line. */

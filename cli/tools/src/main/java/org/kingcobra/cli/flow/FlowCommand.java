@@ -200,6 +200,9 @@ public final class FlowCommand extends Subcommand {
             long time = date.orElse(row.time());
             if (time >= first && time <= last && row.payments() > 0) {
                 graph.add(row.payer(), row.payee(), row.amount(), row.payments());
+                if (row.cells().isPresent() && !row.payer().equals(row.payee())) {
+                    input.table().orElseThrow().ignored.add(row.cells().get(), row.amount());
+                }
                 windows.ifPresent(timed -> timed.add(time, row.payer(), row.payee(), row.amount(), row.payments()));
             }
         });
@@ -256,7 +259,12 @@ public final class FlowCommand extends Subcommand {
             ends = ends.isEmpty() ? List.of(SampleEconomy.MINT, SampleEconomy.TAX_OFFICE) : ends;
         }
         Stream.concat(exemptNames.stream(), hub.stream()).forEach(name -> exempt.add(party(graph, name)));
-        FlowReport report = new FlowReport(graph, input.description() + asset.label(), input.warnings(), input.unit());
+        FlowReport report = new FlowReport(
+                graph,
+                input.description() + asset.label(),
+                input.warnings(),
+                input.table().map(PaymentTable::figures).orElse(Map.of()));
+        input.table().ifPresent(table -> report.addIgnoredColumns(table.ignored));
         hub.ifPresent(name -> report.addColoredMoney(party(graph, name), rate.orElseThrow(), exempt));
         if (!ends.isEmpty()) {
             report.addMaximumFlow(party(graph, ends.get(0)), party(graph, ends.get(1)), windows);
@@ -267,7 +275,7 @@ public final class FlowCommand extends Subcommand {
         report.addStructure(degrees[0], degrees[1]);
         report.addAnomalies(exempt);
         if (exchanges.isPresent()) {
-            report.addGainCycles(SideTables.exchanges(exchanges.get()));
+            report.addGainCycles(SideTables.exchanges(exchanges.get(), input.sideOptions()));
         }
         if (trails.coins() > 0) {
             report.addTrails(trails);

@@ -53,6 +53,9 @@ import org.kingcobra.picture.HtmlReport.Section;
 final class FlowReport {
     private static final int TEXT_ROWS_MAX = 5;
 
+    /** The text shows all rows of this section, because any of them may invalidate the volume. */
+    private static final String IGNORED = "Ignored columns";
+
     private final MoneyFlowGraph<String> graph;
     private final List<Section> sections = new ArrayList<>();
     private final Set<String> marked = new TreeSet<>();
@@ -60,8 +63,8 @@ final class FlowReport {
     private final Map<String, LorenzCurve> curves = new LinkedHashMap<>();
     private final Map<String, String> charts = new LinkedHashMap<>();
 
-    /** @param unit of all amounts, such as 0.01; empty if they are as in the input */
-    FlowReport(MoneyFlowGraph<String> graph, String source, long warnings, String unit) {
+    /** @param ofTable further figures about a table */
+    FlowReport(MoneyFlowGraph<String> graph, String source, long warnings, Map<String, ?> ofTable) {
         this.graph = graph;
         graph.parties().stream()
                 .filter(party -> graph.storage(party) >= 0)
@@ -75,9 +78,7 @@ final class FlowReport {
         figures.put("edges", graph.edges().size());
         figures.put("payments", graph.payments());
         figures.put("volume", graph.volume());
-        if (!unit.isEmpty()) {
-            figures.put("unit", unit);
-        }
+        figures.putAll(ofTable);
         figures.put("Gini of storage", rounded(stored.gini()));
         figures.put("Gini of inflow", rounded(received.gini()));
         figures.put("self payments", graph.selfPayments());
@@ -96,6 +97,17 @@ final class FlowReport {
     /** For products of an amount and a decimal rate, whose decimal expansion is finite. */
     private static BigDecimal exact(Rational value) {
         return value.toDecimal(MathContext.UNLIMITED);
+    }
+
+    void addIgnoredColumns(IgnoredColumns ignored) {
+        if (ignored.rows().findAny().isPresent()) {
+            add(
+                    IGNORED,
+                    "The volume adds up all these values. Choose one with --where if they are unlike.",
+                    Map.of(),
+                    "column, value, volume",
+                    ignored.rows());
+        }
     }
 
     void addStructure(int payersMin, int payeesMin) {
@@ -305,12 +317,13 @@ final class FlowReport {
         if (section.rows().isEmpty()) {
             return text.toString();
         }
+        int most = section.title().equals(IGNORED) ? section.rows().size() : TEXT_ROWS_MAX;
         List<List<String>> table = Stream.<List<?>>concat(
-                        Stream.of(section.columns()), section.rows().stream().limit(TEXT_ROWS_MAX))
+                        Stream.of(section.columns()), section.rows().stream().limit(most))
                 .map(row -> row.stream().map(FlowReport::shown).toList())
                 .toList();
         TextColumns.align(table, section::isNumeric).forEach(line -> text.append("    " + line + "\n"));
-        int more = section.rows().size() - TEXT_ROWS_MAX;
+        int more = section.rows().size() - most;
         return text + (more > 0 ? "    and " + more + " more; --json lists all\n" : "");
     }
 

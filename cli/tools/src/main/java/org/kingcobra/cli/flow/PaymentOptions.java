@@ -2,10 +2,11 @@ package org.kingcobra.cli.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.cli.table.NumberText;
+import org.kingcobra.cli.table.AmountColumn;
+import org.kingcobra.cli.table.AmountColumn.Mark;
+import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,9 +42,14 @@ final class PaymentOptions {
     @Option(
             names = "--decimals",
             paramLabel = "N",
-            description =
-                    "the number of decimal places of a table's amounts; with 2, results are in cents (default: 0)")
-    int decimals;
+            description = "the number of decimal places of all results; with 2, they are in cents (default: 0 for whole"
+                    + " amounts, or else at least 2)")
+    Optional<Integer> decimals = Optional.empty();
+
+    @Option(
+            names = "--decimal-comma",
+            description = "confirm that the comma in an amount such as 2,000 is the decimal mark")
+    private boolean hasDecimalCommas;
 
     @Mixin
     TableOptions table = new TableOptions();
@@ -51,36 +57,15 @@ final class PaymentOptions {
     boolean areDefault() {
         return List.of(payer, payee, amount).equals(List.of("payer", "payee", "amount"))
                 && time.isEmpty()
-                && decimals == 0
+                && decimals.isEmpty()
+                && !hasDecimalCommas
                 && table.areDefault();
     }
 
-    /** The unit of all results, such as 0.01. It is empty for whole amounts. */
-    String unit() {
-        return decimals == 0 ? "" : BigDecimal.valueOf(1, decimals).toPlainString();
-    }
-
-    /** @throws IllegalArgumentException unless the amount is a whole number of units from 0 to 2^63 - 1 */
-    long units(BigDecimal value) {
-        checkArgument(
-                value.signum() >= 0,
-                "the amount %s is negative: swap payer and payee, or leave the row out with --where",
-                value);
-        checkArgument(
-                decimals >= 3 || table.hasDecimalPoints || !NumberText.mayBeGrouped(value.toString()),
-                "the point in the amount %s may separate thousands: remove such points if it does, or give --decimals 3"
-                        + " to read it as a fraction",
-                value);
-        BigDecimal units = value.movePointRight(decimals);
-        checkArgument(
-                units.stripTrailingZeros().scale() <= 0,
-                "the amount %s has more than %s decimals: raise --decimals, or round the amounts",
-                value,
-                decimals);
-        checkArgument(
-                units.toBigInteger().bitLength() < Long.SIZE,
-                "the amount %s exceeds 2^63 - 1 units: use a larger unit",
-                value);
-        return units.longValueExact();
+    AmountColumn amountsIn(Table rows, int column) {
+        checkArgument(!hasDecimalCommas || !table.hasDecimalPoints, "give either --decimal-point or --decimal-comma");
+        Optional<Mark> declared = Optional.of(hasDecimalCommas ? Mark.COMMA : Mark.POINT)
+                .filter(_ -> hasDecimalCommas || table.hasDecimalPoints);
+        return new AmountColumn(rows, column, declared, /* assumesFraction= */ decimals.orElse(0) >= 3);
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.table.TableRow;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Payment;
@@ -16,9 +17,17 @@ import org.kingcobra.mac.Payment;
  * @param time a ledger's payment number, a file's own time, or a row number from 0
  * @param payments how many payments the row stands for; 0 if the ledger has only split or merged coins
  * @param asset the first asset, if the input names none
+ * @param cells its row in a table
  */
 record PaymentRow(
-        long time, String payer, String payee, long amount, long payments, String asset, Optional<Trace> trace) {
+        long time,
+        String payer,
+        String payee,
+        long amount,
+        long payments,
+        String asset,
+        Optional<Trace> trace,
+        Optional<TableRow> cells) {
     /**
      * The fields that only a ledger's payments have.
      *
@@ -55,6 +64,7 @@ record PaymentRow(
                 payment.amount(),
                 payment.kind() == Payment.Kind.CHANGED ? 0 : 1,
                 payment.asset(),
-                Optional.of(trace));
+                Optional.of(trace),
+                Optional.empty());
     }
 }

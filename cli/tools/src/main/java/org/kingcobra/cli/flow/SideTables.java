@@ -21,9 +21,9 @@ final class SideTables {
     private SideTables() {}
 
     /** The name of each party. */
-    static Map<String, String> names(Path file) {
+    static Map<String, String> names(Path file, TableOptions options) {
         Map<String, String> names = new HashMap<>();
-        try (Table table = Table.open(file, new TableOptions(), "party", "name")) {
+        try (Table table = Table.open(file, options, "party", "name")) {
             List<Integer> columns = columns(table, "party", "name");
             table.forEachOrRefuse(
                     columns,
@@ -34,9 +34,9 @@ final class SideTables {
         return names;
     }
 
-    static List<Exchange<String>> exchanges(Path file) {
+    static List<Exchange<String>> exchanges(Path file, TableOptions options) {
         List<Exchange<String>> all = new ArrayList<>();
-        try (Table table = Table.open(file, new TableOptions(), "from", "to", "given", "received")) {
+        try (Table table = Table.open(file, options, "from", "to", "given", "received")) {
             List<Integer> columns = columns(table, "from", "to", "given", "received");
             table.forEachOrRefuse(
                     columns,
@@ -49,10 +49,8 @@ final class SideTables {
         return all;
     }
 
-    static List<PriceSeries> prices(Path file, boolean hasDecimalPoints) {
+    static List<PriceSeries> prices(Path file, TableOptions options) {
         Map<String, TreeMap<Long, PriceSeries.Point>> goods = new LinkedHashMap<>();
-        TableOptions options = new TableOptions();
-        options.hasDecimalPoints = hasDecimalPoints;
         try (Table table = Table.open(file, options, "good", "period", "price")) {
             List<Integer> columns = columns(table, "good", "period", "price");
             table.checkPoints(columns.subList(2, 3));

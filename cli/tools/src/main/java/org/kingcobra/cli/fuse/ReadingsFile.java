@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.NumberText;
@@ -94,7 +95,7 @@ final class ReadingsFile {
         this.wanted = wanted;
         columns = ReadingColumns.of(table, wanted.columns(), wanted.missing());
         table.checkPoints(columns.values());
-        table.checkUniform("unit", columns.all());
+        table.checkUniform(Pattern.compile("(?i)^units?$"), columns.all());
         halfWidth = wanted.halfWidth();
         times = columns.areTimes() ? Optional.of(firstTime(table, columns.round())) : Optional.empty();
         missingNumbers = wanted.missing().stream()

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.table;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;
@@ -9,7 +8,9 @@ import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -22,7 +23,7 @@ import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 
 /**
- * A CSV table as in RFC 4180, in UTF-8. Its header is the row with the most names that a command looks for, and decides the
+ * A CSV table as in RFC 4180. Its header is the row with the most names that a command looks for, and decides the
  * separator. Memory does not grow with the rows.
  */
 final class CsvTable implements TableFormat {
@@ -30,6 +31,9 @@ final class CsvTable implements TableFormat {
     private static final int ROW_CHARACTERS_MAX = 1 << 20;
 
     private static final int HEADER_LINE_MAX = 50;
+
+    /** Stands for bytes that the character set lacks. Unlike U+FFFD, this noncharacter is in no real text. */
+    static final String UNDECODED = "\uFDD0";
 
     private record Header(char separator, long line, List<String> cells, long knownNames) {
         /** Without a known name, a message should list the row that looks most like a header. */
@@ -42,11 +46,13 @@ final class CsvTable implements TableFormat {
     }
 
     private final SourceFile source;
+    private final Charset encoding;
     private final Header header;
 
     /** @param names of columns; without any, the header is the first row */
-    CsvTable(SourceFile source, String separators, List<String> names) throws IOException {
+    CsvTable(SourceFile source, Charset encoding, String separators, List<String> names) throws IOException {
         this.source = source;
+        this.encoding = encoding;
         List<Header> candidates = new ArrayList<>();
         IOException failure = new IOException("the file is empty");
         for (char separator : Lists.charactersOf(separators)) {
@@ -146,7 +152,11 @@ final class CsvTable implements TableFormat {
                     .setDelimiter(separator)
                     .setIgnoreSurroundingSpaces(true)
                     .get();
-            parser = format.parse(new FilterReader(new InputStreamReader(source.text(), UTF_8.newDecoder())) {
+            CharsetDecoder decoder = encoding.newDecoder()
+                    .onMalformedInput(CodingErrorAction.REPLACE)
+                    .onUnmappableCharacter(CodingErrorAction.REPLACE)
+                    .replaceWith(UNDECODED);
+            parser = format.parse(new FilterReader(new InputStreamReader(source.text(), decoder)) {
                 @Override
                 public int read(char[] buffer, int offset, int length) throws IOException {
                     if (rowCharacters > ROW_CHARACTERS_MAX) {
@@ -180,13 +190,10 @@ final class CsvTable implements TableFormat {
             try {
                 return parser.iterator().hasNext();
             } catch (UncheckedIOException e) {
-                if (e.getCause() instanceof CharacterCodingException) {
-                    throw new IOException("it is not UTF-8 text; save it as CSV in UTF-8, or as Parquet", e);
-                }
                 if (e.getCause() instanceof CSVException) {
                     throw new IOException(
                             "a quoted cell in line " + line + " does not end at a separator;"
-                                    + " check --separator, and write a quote inside a cell as \"\"",
+                                    + " check --separator and --encoding, and write a quote inside a cell as \"\"",
                             e);
                 }
                 throw requireNonNull(e.getCause());

@@ -1,5 +1,7 @@
 package org.kingcobra.cli.table;
 
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -22,6 +24,12 @@ public final class TableOptions {
     private Optional<String> separator = Optional.empty();
 
     @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            description = "the character set of every CSV file, such as windows-1252 or UTF-16 (default: UTF-8)")
+    public Charset encoding = StandardCharsets.UTF_8;
+
+    @Option(
             names = "--similar-ids",
             paramLabel = "WHAT",
             description =
@@ -36,6 +44,14 @@ public final class TableOptions {
     /** Whether all that choose rows and cells have their default values. */
     public boolean areDefault() {
         return where.isEmpty() && separator.isEmpty() && similarIds == Spellings.Rule.REFUSE;
+    }
+
+    /** The options for a further table of the same command. */
+    public TableOptions ofSideTable() {
+        TableOptions side = new TableOptions();
+        side.encoding = encoding;
+        side.hasDecimalPoints = hasDecimalPoints;
+        return side;
     }
 
     String separators() {

@@ -75,7 +75,7 @@ public record TableRow(long line, List<String> cells, Optional<String> defect) {
         return cell(column);
     }
 
-    private IllegalArgumentException unexpected(int column, String expected) {
+    IllegalArgumentException unexpected(int column, String expected) {
         return new IllegalArgumentException(
                 "expected " + expected + " in column " + (column + 1) + ", got " + SafeText.of(cell(column)));
     }

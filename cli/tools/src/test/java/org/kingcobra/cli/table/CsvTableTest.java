@@ -63,7 +63,7 @@ class CsvTableTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "windows-1252"})
     void anotherEncodingIsRefused(String charset) {
-        assertRefused("x,y\nKüche,1\n", Charset.forName(charset), "not UTF-8");
+        assertRefused("x,y\nKüche,1\n", Charset.forName(charset), "--encoding");
     }
 
     @Test
