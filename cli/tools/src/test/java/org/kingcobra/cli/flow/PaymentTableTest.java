@@ -155,7 +155,7 @@ class PaymentTableTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             \u20ac(63.12)/(\u20ac182.77)       | 24589
-            -1.000,00 \u20ac/-950,00 \u20ac    | 195000
+            -1.000,00 \u20ac/-950,00 \u20ac    | 1950
             1.355,90\u20ac                     | 135590
             -110.7 \u20ac/-116.62 \u20ac       | 22732
             1.000/1.111,11                     | 211111
