@@ -31,6 +31,7 @@ final class PaymentTable {
     private final ExportColumns exported;
     private final List<Integer> used = new ArrayList<>();
     private final AmountColumn amounts;
+    private final Spellings parties;
     private final int decimals;
     private final List<Integer> judged;
     private final List<Integer> shown;
@@ -80,6 +81,7 @@ final class PaymentTable {
                 .filter(column -> !isExport && table.isText(column))
                 .toList();
         ignored = new IgnoredColumns(table, shown);
+        parties = isExport ? table.spellings() : table.spellingsOfNames();
         amounts = options.amountsIn(table, amount);
         decimals = options.decimals.orElse(
                 amounts.decimals() == 0 ? 0 : Math.clamp(amounts.decimals(), 2, PaymentOptions.DECIMALS_MAX));
@@ -98,6 +100,7 @@ final class PaymentTable {
         figures.put("negative rows", reversed);
         figures.put("without amount", withoutAmount);
         figures.put("rows of totals", totals);
+        figures.put("merged spellings", parties.merged());
         return figures;
     }
 
@@ -117,7 +120,6 @@ final class PaymentTable {
 
     /** Passes on each row that moves money. A negative amount moves from the payee to the payer. */
     void read(Consumer<PaymentRow> consumer) {
-        Spellings parties = table.spellings();
         TotalRows sums = new TotalRows(table, List.of(payer, payee));
         Consumer<TableRow> uniformity = table.uniformity(judged);
         table.forEachOrRefuse(Stream.concat(used.stream(), judged.stream()).toList(), shown, row -> {
@@ -132,8 +134,8 @@ final class PaymentTable {
                 reversed += sign < 0 ? 1 : 0;
                 consumer.accept(new PaymentRow(
                         times.isPresent() ? times.get().time(row) : rows++,
-                        parties.id(row.id(sign > 0 ? payer : payee), row),
-                        parties.id(row.id(sign > 0 ? payee : payer), row),
+                        party(row, sign > 0 ? payer : payee),
+                        party(row, sign > 0 ? payee : payer),
                         units(cell.get().abs()),
                         exported.payments(row),
                         asset.map(row::cell).orElse(Asset.FIRST),
@@ -141,6 +143,14 @@ final class PaymentTable {
                         Optional.of(row)));
             }
         });
+    }
+
+    private String party(TableRow row, int column) {
+        if (row.cell(column).isEmpty()) {
+            throw new IllegalArgumentException("expected an id in " + table.nameOf(column)
+                    + ", which is empty: fill it, or leave such rows out with " + table.where(column, "!="));
+        }
+        return parties.id(row.id(column), row);
     }
 
     private long units(BigDecimal value) {

@@ -4,6 +4,9 @@ import java.text.Normalizer;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 
@@ -15,12 +18,24 @@ public final class Spellings {
         KEEP
     }
 
+    /** In an id with digits and without spaces, such as a wallet's address, letter case can matter. */
+    private static final Predicate<String> IS_CODE =
+            Pattern.compile("\\S*\\d\\S*").asMatchPredicate();
+
     private final Rule rule;
+    private final boolean mergesNames;
     private final Map<String, String> ids = new HashMap<>();
     private final Map<String, String> firstByLooks = new HashMap<>();
 
-    Spellings(Rule rule) {
-        this.rule = rule;
+    /** @param areNames whether people have typed the ids. Without a rule, those that are no codes are then merged */
+    Spellings(Optional<Rule> rule, boolean areNames) {
+        this.rule = rule.orElse(Rule.REFUSE);
+        mergesNames = areNames && rule.isEmpty();
+    }
+
+    /** How many spellings stand for an earlier one. */
+    public int merged() {
+        return ids.size() - firstByLooks.size();
     }
 
     /** The id that a cell of this row stands for. */
@@ -29,7 +44,7 @@ public final class Spellings {
         String id = rule == Rule.KEEP
                 ? cell
                 : ids.computeIfAbsent(text, _ -> firstByLooks.computeIfAbsent(looks(text), _ -> text));
-        if (rule == Rule.REFUSE && !id.equals(text)) {
+        if (rule == Rule.REFUSE && !id.equals(text) && (!mergesNames || (IS_CODE.test(id) && IS_CODE.test(text)))) {
             throw new UsageException(
                     SafeText.of(cell) + " in line " + row.line() + " differs from " + SafeText.of(id)
                             + " only in letter case, spaces, a final period or character width: give --similar-ids merge if they are the same, or else --similar-ids keep");

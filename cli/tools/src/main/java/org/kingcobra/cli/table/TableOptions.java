@@ -33,8 +33,8 @@ public final class TableOptions {
             names = "--similar-ids",
             paramLabel = "WHAT",
             description =
-                    "what to do with ids that differ only in letter case, spaces or a final period: refuse, merge or keep (default: refuse)")
-    Spellings.Rule similarIds = Spellings.Rule.REFUSE;
+                    "what to do with ids that differ only in letter case, spaces or a final period: refuse, merge or keep (default: refuse; flow merges names, and refuses only codes such as aB3)")
+    Optional<Spellings.Rule> similarIds = Optional.empty();
 
     @Option(
             names = "--decimal-point",
@@ -43,7 +43,7 @@ public final class TableOptions {
 
     /** Whether all that choose rows and cells have their default values. */
     public boolean areDefault() {
-        return where.isEmpty() && separator.isEmpty() && similarIds == Spellings.Rule.REFUSE;
+        return where.isEmpty() && separator.isEmpty() && similarIds.isEmpty();
     }
 
     /** The options for a further table of the same command. */

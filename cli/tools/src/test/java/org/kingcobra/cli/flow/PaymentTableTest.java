@@ -38,6 +38,7 @@ class PaymentTableTest {
             payer,payee,amount,Asset/a,b,1,EUR/a,b,2,JPY             | --asset=JPY        | volume:2,
             payer,payee,amount,asset/a,b,1,coin/a,b,2,JPY            | --where=asset=*    | volume:1,
             payer,payee,amount/a,b,-1/a,b,2                          | --where=amount!=-* | volume:2,
+            payer,payee,amount/a,b,7/a,,15                           | --where=payee!=    | volume:7,
             payer;payee;amount/a;b;1,500                             | --decimal-point    | volume:1500,
             payer;payee;amount/a;b;1,500                             | --decimal-comma    | volume:150,unit:0.01,
             payer;payee;amount/a;b;1.500                             | --decimals=3       | volume:1500,unit:0.001,
@@ -70,11 +71,10 @@ class PaymentTableTest {
             Spring,,/from,to,sum/a,b,1                      | found `from`, `to`, `sum`
             a,b,1/payer,payee,amount/a,b,2                  | line 1 has values above the header in line 2
             payer,payee,amount,note/a,b,2,x/a,b,1,5,        | :3: expected 4 cells, got 5
-            payer,payee,amount/Zo\u00eb,b,1/b,ZO\u00cb,1    | in line 3 differs from "Zo\u00eb"
-            payer,payee,amount/Acme Ltd,Acme  Ltd.,1        | --similar-ids
+            payer,payee,amount/1Ab,b,1/b,1aB,1              | in line 3 differs from "1Ab"
             payer,payee,amount/a,b,1e19                     | use a larger unit
             payer,payee,amount/a,b,7/Total,,15              | :3: this looks like a row of totals, but the rows above add up to 7
-            payer,payee,amount/a,b,7/a,,15                  | expected an id
+            payer,payee,amount/a,b,7/a,,15                  | leave such rows out with --where 'payee!='
             payer,payee,amount/a,NULL,1                     | expected an id
             payer,payee,amount/a,NA,1                       | expected an id
             payer,payee,amount/None,b,1                     | expected an id
@@ -236,8 +236,12 @@ class PaymentTableTest {
     }
 
     @Test
-    void similarIdsAreMergedOrKeptOnRequest() throws IOException {
+    void similarNamesAreMergedAndCountedUnlessTheUserDecides() throws IOException {
         String table = "payer,payee,amount/ann,bob,1/Ann,bob,2";
+        String names = "payer,payee,amount/Zo\u00eb,Acme Ltd,1/ZO\u00cb,ACME  Ltd.,1/1 800 Taxi,1800 TAXI,1";
+        FlowCommandTest.assertHas(flow(names, ""), "parties:3,");
+        FlowCommandTest.assertHas(flow(names, ""), "mergedSpellings:3,");
+        assertRefused(flow(table, "--similar-ids=refuse"), "in line 3 differs from \"ann\"");
         FlowCommandTest.assertHas(flow(table, "--similar-ids=merge"), "parties:2,");
         FlowCommandTest.assertHas(flow(table, "--similar-ids=keep"), "parties:3,");
         FlowCommandTest.assertHas(flow("payer,payee,amount/Zo\u00eb,b,1/b,Zoe\u0308,1", ""), "parties:2,");
