@@ -150,15 +150,22 @@ public final class BackupFile {
             if (Files.exists(file)) {
                 throw new IOException(file + " exists, and a backup never overwrites a file: choose another name");
             }
+            List<HeadProto> last = heads.subList(Math.max(0, heads.size() - HEADS_MAX), heads.size());
+            ByteString header = RecordCodec.of(Header.class).encode(new Header(group.encode(), historyId, last));
             this.file = file.toAbsolutePath();
             this.draft =
                     Files.createTempFile(requireNonNull(this.file.getParent()), file.getFileName() + ".", ".partial");
+            draft.toFile().deleteOnExit(); // After SIGINT or SIGTERM, nobody closes this writer.
             this.channel = FileChannel.open(draft, StandardOpenOption.WRITE);
             this.out = new DataOutputStream(new BufferedOutputStream(
                     new DigestOutputStream(Channels.newOutputStream(channel), sha256), BUFFER_BYTES));
-            out.write(MAGIC);
-            List<HeadProto> last = heads.subList(Math.max(0, heads.size() - HEADS_MAX), heads.size());
-            write(HEADER, RecordCodec.of(Header.class).encode(new Header(group.encode(), historyId, last)));
+            try {
+                out.write(MAGIC);
+                write(HEADER, header);
+            } catch (IOException e) {
+                close();
+                throw e;
+            }
         }
 
         void decision(Message.Decided decided) throws IOException {
@@ -199,8 +206,9 @@ public final class BackupFile {
 
         @Override
         public void close() throws IOException {
-            channel.close();
-            Files.deleteIfExists(draft);
+            try (channel) {
+                Files.deleteIfExists(draft);
+            }
         }
     }
 

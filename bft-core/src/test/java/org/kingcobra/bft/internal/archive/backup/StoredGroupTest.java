@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -216,6 +217,45 @@ class StoredGroupTest {
         }
 
         Programs.run(0, ChildJvm.quick("-Xmx48m").command(SmallHeap.class, forged));
+    }
+
+    @Test
+    void aBackupThatFailsLeavesNoFile() throws Exception {
+        try (var out = new BackupFile.Writer(folder.resolve("backup"), GROUP, HISTORY, List.of())) {
+            out.page(ByteString.copyFromUtf8("a page"));
+            assertEquals(1, MoreFiles.listFiles(folder).size());
+        }
+        assertEquals(List.of(), MoreFiles.listFiles(folder));
+    }
+
+    /** SIGINT ends a JVM in the same way, but a build in the background may ignore it. */
+    @Test
+    @Tag("full")
+    void aBackupThatIsTerminatedLeavesNoFile() throws Exception {
+        Process child = ChildJvm.quick()
+                .command(UnfinishedBackup.class, folder.resolve("backup"))
+                .start();
+        try {
+            assertTrue(child.inputReader().lines().anyMatch("writing"::equals));
+            assertEquals(1, MoreFiles.listFiles(folder).size());
+            child.toHandle().destroy();
+            assertEquals(143, child.waitFor());
+        } finally {
+            child.destroyForcibly();
+        }
+        assertEquals(List.of(), MoreFiles.listFiles(folder));
+    }
+
+    /** Begins a backup, and waits until its input ends. */
+    static final class UnfinishedBackup {
+        private UnfinishedBackup() {}
+
+        public static void main(String[] arguments) throws IOException {
+            try (var out = new BackupFile.Writer(Path.of(arguments[0]), GROUP, HISTORY, List.of())) {
+                System.out.println("writing");
+                out.page(ByteString.readFrom(System.in));
+            }
+        }
     }
 
     /** Restores a backup in a JVM of its own, whose heap is smaller than the batches. */
