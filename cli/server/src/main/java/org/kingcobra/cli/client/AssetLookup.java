@@ -3,15 +3,22 @@ package org.kingcobra.cli.client;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Ascii;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Asset;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.LedgerQueries.AssetBalance;
+import org.kingcobra.mac.LedgerQueries.AssetsOf;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.ListAssets;
 import org.kingcobra.mac.LedgerQueries.LookUpAsset;
 
 /** The assets that text commands name. An asset keeps its name and its decimals for good, so each is read once. */
@@ -35,6 +42,22 @@ final class AssetLookup {
                 : Interpreter.ask(client.submit(new LookUpAsset(name))).value();
         asset.ifPresent(_ -> known.put(name, asset));
         return asset;
+    }
+
+    /** No query finds an escrow by its id alone, so this tries a page of the client's own assets, and then a page of all. */
+    Optional<Asset> ofEscrow(EscrowId id) {
+        Stream<Asset> held = items(new AssetsOf(client.id(), Optional.empty())).map(AssetBalance::asset);
+        EscrowsOf page = new EscrowsOf(id.issuer(), id.number() - 1);
+        return Stream.concat(held, items(new ListAssets(Optional.empty())))
+                .distinct()
+                .filter(asset -> Interpreter.ask(client.submit(page.in(asset.name()))).value().stream()
+                        .flatMap(found -> found.escrows().stream())
+                        .anyMatch(escrow -> escrow.id().equals(id)))
+                .findFirst();
+    }
+
+    private <T> Stream<T> items(Query<List<T>> query) {
+        return Interpreter.ask(client.submit(query)).value().stream().flatMap(List::stream);
     }
 
     static String display(Asset asset, long amount) {

@@ -328,7 +328,9 @@ public final class ClientCommand extends Subcommand {
         return switch (reply.kind()) {
             case OK -> {
                 reply.text().lines().forEach(row -> out().print(row + "\n"));
-                if (verb == Verb.DISPUTE) {
+                if (!reply.remark().isEmpty()) {
+                    warn(reply.remark());
+                } else if (verb == Verb.DISPUTE) {
                     warn("run await with this case's number, to help select its arbiters and to see the verdict");
                 }
                 yield ExitCode.OK;

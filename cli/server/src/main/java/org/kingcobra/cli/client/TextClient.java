@@ -237,7 +237,7 @@ final class TextClient {
             return new TextReply(Kind.PENDING, SafeText.line(reply.explanation()));
         }
         return reply.isDone()
-                ? new TextReply(Kind.OK, interpreter.answer(verb, planned, reply))
+                ? interpreter.answer(verb, planned, reply)
                 : new TextReply(reply.effective() ? Kind.FAILED : Kind.REFUSED, Interpreter.reason(reply));
     }
 }

@@ -1,7 +1,15 @@
 package org.kingcobra.cli.client;
 
-/** The answer to a command in text. Its rows are separated by newlines. */
-record TextReply(Kind kind, String text) {
+/**
+ * The answer to a command in text. Its rows are separated by newlines.
+ *
+ * @param remark for people: fields that the JSON of the answer has no place for
+ */
+record TextReply(Kind kind, String text, String remark) {
+    TextReply(Kind kind, String text) {
+        this(kind, text, "");
+    }
+
     /** The outcome of the command, as far as the caller can know it. */
     enum Kind {
         /** It took effect, or the query was answered. */

@@ -11,8 +11,10 @@ import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.http.internal.JsonEncoder;
 import org.kingcobra.http.internal.OpenApi;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 
-/** The JSON answers of commands that move money. */
+/** The JSON answers of commands that move money, and what the client adds to bare answers and refusals. */
 class MoneyFieldsTest {
     private static void assertEnds(TextGroup group, String signer, String line, String end) {
         String reply = group.run(signer, line);
@@ -135,6 +137,51 @@ class MoneyFieldsTest {
             assertEquals(
                     "INVALID expected the field \"amount\" once in an object",
                     group.run("alice", "call mac.Burn {\"amount\":1,\"amount\":2}"));
+        }
+    }
+
+    private static void assertRemark(TextGroup group, String signer, String call, String json, String remark) {
+        assertEquals(
+                new TextReply(TextReply.Kind.OK, json.replace('\'', '"'), remark.replace('\'', '"')),
+                group.as(signer).execute("call " + call.replace('\'', '"'), Optional.empty()));
+    }
+
+    /** The JSON of a new escrow's id. */
+    private static String escrow(TextGroup group, long amount) {
+        long deadline = 1_700_000_600_000_000L;
+        EscrowId id = group.client("alice")
+                .call(new OpenEscrow(group.client("bob").id(), amount, deadline, Optional.of("EUR")))
+                .escrow();
+        return "{'escrow':{'issuer':" + id.issuer() + ",'number':" + id.number() + "}}";
+    }
+
+    @Test
+    void aBareAnswerStaysJsonAndHasItsAmountInARemark() {
+        try (TextGroup group = new TextGroup()) {
+            assertEnds(group, "authority", "define-asset EUR alice 2", "issuer=alice");
+            assertEnds(group, "alice", "in EUR mint 950 alice", "'9.50 EUR'");
+            assertEnds(group, "authority", "mint 500 bob", "'500 coin'");
+
+            // The payee has no account in the asset yet.
+            assertRemark(group, "bob", "mac.Refund " + escrow(group, 5), "'5'", "asset=EUR display='0.05 EUR'");
+            assertRemark(group, "alice", "mac.Release " + escrow(group, 30), "'30'", "asset=EUR display='0.30 EUR'");
+            assertRemark(
+                    group, "bob", "court.Join {'name':'Bob','bond':200}", "'DONE'", "asset=coin display='200 coin'");
+        }
+    }
+
+    @Test
+    void aMissingQueueTopicOrSubscriptionIsExplained() {
+        try (TextGroup group = new TextGroup()) {
+            assertCall(group, "authority", "market.CreateTopic {'topic':'news'}", "'DONE'");
+            Map.of(
+                            "DeleteQueue {\"queue\":\"work\"}", "QUEUE_UNKNOWN no queue has this name",
+                            "Subscribe {\"topic\":\"nwes\"}", "TOPIC_UNKNOWN no topic has this name",
+                            "Unsubscribe {\"topic\":\"news\"}", "NOT_SUBSCRIBED this client has no such subscription")
+                    .forEach((call, reason) -> {
+                        String reply = group.run("authority", "call market." + call);
+                        assertTrue(reply.startsWith("REFUSED " + reason), reply);
+                    });
         }
     }
 }
