@@ -315,7 +315,7 @@ groups:
         labels: {severity: warning}
         annotations:
           findings: suspended_party
-          summary: "The parties have suspended {{ $labels.party }}, so the group refuses its clients. Run kingcobra govern suspend --lift to end the suspension."
+          summary: "The parties have suspended {{ $labels.party }}, so the group refuses its clients. Run kingcobra govern suspend --lift {{ $labels.party }} to end the suspension."
       # Each replica takes the names from its own key folder, so they need to agree only on the kind.
       # Anybody can create a key, a channel or a type. So an unknown owner raises only "info", and no client raises "critical".
       - record: job_subject:kingcobra_service_warnings:max

@@ -20,7 +20,7 @@ public final class ClientNotPermittedException extends ClientException {
         super(
                 CoreStatus.CLIENT_NOT_PERMITTED
                         + (isSuspended
-                                ? ": this key's party is suspended. Ask the other parties for 'kingcobra govern suspend --lift'"
+                                ? ": this key's party is suspended. Ask the other parties for 'kingcobra govern suspend --lift PARTY'"
                                 : ": the group does not serve this key, " + key.abbreviated()
                                         + ". If it was replaced, use the new one."
                                         + " If it was revoked, ask for 'kingcobra govern reinstate NAME'."

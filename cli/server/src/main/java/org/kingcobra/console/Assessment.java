@@ -59,7 +59,7 @@ public final class Assessment {
                     .limit(NAMES_SHOWN)
                     .map(each -> each.name() + (evidence.isPresent() ? " for " : ": ") + each.reason())
                     .collect(Collectors.joining(
-                            ", ", " (", findings.size() > NAMES_SHOWN ? "; --json lists more). " : "). "));
+                            ", ", " (", findings.size() > NAMES_SHOWN ? "; 'kingcobra status --json' lists more). " : "). "));
             return Stream.of(labeled(headline + subjects + advice));
         }
     }
@@ -161,7 +161,8 @@ public final class Assessment {
         }
         for (PartyUsage party : Iterables.filter(parties, PartyUsage::isSuspended)) {
             String reason = "The parties have suspended " + party.party()
-                    + ", so the group refuses its clients. To end that, run 'kingcobra govern suspend --lift'.";
+                    + ", so the group refuses its clients. To end that, run 'kingcobra govern suspend --lift "
+                    + party.party() + "'.";
             found.add(Finding.about(Kind.SUSPENDED_PARTY, party.party(), reason));
         }
     }

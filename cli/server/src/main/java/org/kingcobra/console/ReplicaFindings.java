@@ -62,7 +62,8 @@ public final class ReplicaFindings {
                         && !status.isUnreachable(member.id())),
                 "no answer. Read its log first: the replica may have stopped on purpose, to protect its files from a"
                         + " fork. Then start the process again. If it runs, it may still be loading its files."
-                        + " Otherwise check the network, or raise the timeout (--timeout-ms).");
+                        + " Otherwise check the network, or wait longer: 'kingcobra status --timeout-ms N',"
+                        + " or 'kingcobra console --timeout SECONDS'.");
         for (MemberStatus member : status.replicas()) {
             checkAddress(member);
             member.report().ifPresent(report -> checkReport(member, report));
@@ -222,9 +223,9 @@ public final class ReplicaFindings {
                     lost,
                     "The group cannot continue: " + name(lost)
                             + " have lost their votes, and no quorum is left to readmit them. If their folders still "
-                            + "exist, check --data and the mounts, and start them on those. Otherwise stop all replicas, "
+                            + "exist, check the data folders and the mounts, and start them on those. Otherwise stop all replicas, "
                             + "and run 'kingcobra recover --config group.yaml --dir NEW --from FOLDER' on " + furthest
-                            + ", or on a backup. Parties first convert their folders with 'kingcobra backup --from'.");
+                            + ", or on a backup. Parties first convert their folders with 'kingcobra backup --from FOLDER --out FILE'.");
         }
     }
 
@@ -282,7 +283,7 @@ public final class ReplicaFindings {
                                 ? null
                                 : "the results differ from those of more than f peers. Follow " + Split.PAGE + ".";
                     case CLOCK_AHEAD ->
-                        "the clock is far ahead of agreed time. Correct it, or start with --confirm-date if the group was stopped that long.";
+                        "the clock is far ahead of agreed time. Correct it, or run 'kingcobra replica --confirm-date YYYY-MM-DD' if the group was stopped that long.";
                     case AWAITING_BREAKER ->
                         "waiting until all voters have voted for a circuit breaker, or "
                                 + status.size().oneCorrect()

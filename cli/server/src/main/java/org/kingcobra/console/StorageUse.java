@@ -61,7 +61,7 @@ public record StorageUse(Map<String, Usage> stores, List<String> lines, List<Fin
                 if (usage.percent() >= HISTORY_PERCENT) {
                     String reason =
                             replica + ": its history disk is " + usage.percent() + " % full, and the replica stops"
-                                    + " voting when it is full. Enlarge it, or set --history-max-size.";
+                                    + " voting when it is full. Enlarge it, or run 'kingcobra replica --history-max-size SIZE'.";
                     found.add(Finding.about(Kind.FILLING_DISK, replica, reason));
                 }
             } else if (name.equals(ReplicaMetrics.FILE_SYSTEM)) {

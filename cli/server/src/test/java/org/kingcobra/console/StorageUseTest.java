@@ -71,7 +71,7 @@ class StorageUseTest {
         assertEquals(
                 List.of(
                         "history disks: replica 2 80 % of 10 GiB",
-                        "replica 2: its history disk is 80 % full, and the replica stops voting when it is full. Enlarge it, or set --history-max-size."),
+                        "replica 2: its history disk is 80 % full, and the replica stops voting when it is full. Enlarge it, or run 'kingcobra replica --history-max-size SIZE'."),
                 lines(byReplica, id -> false, /* isForecast= */ false));
     }
 }

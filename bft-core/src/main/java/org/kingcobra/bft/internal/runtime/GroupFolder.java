@@ -204,7 +204,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                     + genesis.size().responsive() + " replicas, and too many have lost theirs (replica "
                     + Joiner.on("; replica ").withKeyValueSeparator(": ").join(lost)
                     + "). No file was changed. Restore their files, or recover a new group from the remaining ones:"
-                    + " Backups.recover, or 'kingcobra recover --from " + path + "'");
+                    + " Backups.recover, or 'kingcobra recover --dir NEW --from " + path + "'");
         }
         return outdated;
     }

@@ -213,7 +213,7 @@ public final class ReplicaClocks {
                             ? "Correct the clock if it is wrong. Otherwise agreed time stands still until the clocks reach it"
                             : "A jump of more than " + EngineSettings.CLOCK_JUMP_DAYS_MAX
                                     + " days cannot be undone, so the reading is withheld."
-                                    + " Correct the clock, or confirm today's date with 'kingcobra replica --confirm-date' or"
+                                    + " Correct the clock, or confirm today's date with 'kingcobra replica --confirm-date YYYY-MM-DD' or"
                                     + " EngineSettings.withConfirmedTime");
             if (standing != now) {
                 LOG.warn("{}", problem);

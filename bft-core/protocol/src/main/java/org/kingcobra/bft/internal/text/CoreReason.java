@@ -107,7 +107,7 @@ public enum CoreReason implements Reason {
     NET_EVENT("event {0}.{1}"),
     PARTY_HAS_NOT_LEFT("expected a party that has left the group"),
     NO_SUCH_MAP("expected a typed service and one of its maps [{0}]; other maps cannot be freed"),
-    PARTY_SUSPENDED("this key's party is suspended: ask the other parties for 'kingcobra govern suspend --lift'"),
+    PARTY_SUSPENDED("this key's party is suspended: ask the other parties for 'kingcobra govern suspend --lift PARTY'"),
     ALREADY_SUSPENDED("{0} is suspended already"),
     NOT_SUSPENDED("{0} is not suspended"),
 

@@ -224,7 +224,7 @@ public final class BackupTaker {
         if (newest != asked.number() || responses.size() < quorum) {
             throw new Unavailable("a backup needs " + quorum
                     + " replicas that have a quorum and vote in one history, but only " + responses.size()
-                    + " do. Run 'kingcobra status'. Without a quorum, 'kingcobra backup --from' converts a replica's"
+                    + " do. Run 'kingcobra status'. Without a quorum, 'kingcobra backup --from FOLDER --out FILE' converts a replica's"
                     + " folder for 'kingcobra recover'");
         }
         var services =

@@ -203,7 +203,7 @@ public final class BackupProvider implements Backups.Provider {
         checkArgument(
                 answering < status.size().quorum()
                         || status.split().filter(Split::isOfTheService).isPresent(),
-                "a quorum of the old group still answers. To practice, use 'kingcobra recover --rehearse'."
+                "a quorum of the old group still answers. To practice, use 'kingcobra recover --rehearse --from FILE'."
                         + " To replace the group, stop its clients, take a last backup if you can, and stop its replicas");
     }
 

@@ -60,7 +60,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
             throws IOException {
         if (backups.stream().anyMatch(Files::isDirectory)) {
             throw new IOException("parties exchange only backups: let each convert its own folder with"
-                    + " 'kingcobra backup --from', and specify those files");
+                    + " 'kingcobra backup --from FOLDER --out FILE', and specify those files");
         }
         GroupConfig old = known.config().orElseThrow();
         this.requireStopped = requireStopped;
