@@ -34,11 +34,15 @@ public record ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String polic
     private static final String STYLE = resource("console.css");
     private static final String SCRIPT = resource("console.js");
 
+    /** The cookie is sent only within the console's folder. Each page stores that folder, where only its origin can read it. */
+    private static final String RETURN_SCRIPT = "if (localStorage.folder) location.replace(localStorage.folder)";
+
     private static final String POLICY = "default-src 'none'; base-uri 'none'; img-src data:; style-src " + hash(STYLE);
 
     /** The Content-Security-Policy of a live page. It allows the page's own style and script, and requests to its origin. */
     public static final String LIVE_POLICY =
-            POLICY + "; form-action 'self'; script-src " + hash(SCRIPT) + "; connect-src 'self'";
+            POLICY + "; form-action 'self'; script-src " + hash(SCRIPT) + " " + hash(RETURN_SCRIPT)
+                    + "; connect-src 'self'";
 
     /**
      * One section of a page. The page's policy blocks styles and scripts in its body.
@@ -77,6 +81,12 @@ public record ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String polic
                 .collect(Collectors.joining("", POLICY, "; form-action 'none'"));
         return new ConsolePage(snapshot, new KeyNames(snapshot, false), policy, Optional.empty())
                 .overview(extra, Html.EMPTY);
+    }
+
+    /** The answer to a browser that opens the root without a token. It leads a browser that has logged in to the overview. */
+    public static String entrance(String refusal) {
+        String page = "<!doctype html><title>KingCobra</title><p>{}</p><script>{}</script>";
+        return Html.of(page, refusal, Html.trusted(RETURN_SCRIPT)).toString();
     }
 
     String overview(List<Section> extra, Html activity) {
@@ -157,10 +167,10 @@ public record ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String polic
         Optional<PartySections> parties = snapshot.parties().map(PartySections::new);
         return Stream.of(
                         parties.flatMap(PartySections::proposals),
+                        Optional.of(new ReplicaSection(snapshot.replicas(), snapshot.status()).section(activity)),
                         parties.map(PartySections::parties),
                         ShareSection.of(snapshot).section(),
                         snapshot.status().flatMap(status -> new ServiceSection(status).section()),
-                        Optional.of(new ReplicaSection(snapshot.replicas(), snapshot.status()).section(activity)),
                         new QueueSection(health.waiting().queues(), names).section(),
                         court.filter(state -> !state.members().isEmpty())
                                 .map(state -> new MemberSection(state, names, health.now()).section()),

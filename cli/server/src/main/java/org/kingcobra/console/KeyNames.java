@@ -136,14 +136,18 @@ final class KeyNames {
         return "/key/" + key.toHex();
     }
 
-    /** The known keys that begin with a lower-case text, or have it in their name. The operator's come first. */
+    /** The known keys that begin with a lower-case text, have it in their name, or are shown so. The operator's come first. */
     Stream<ClientId> matching(String text) {
+        String unquoted = text.replaceAll("[“”\"]", "");
         return keys.stream()
                 .map(KeyNames::parse)
-                .filter(key -> (text.length() >= DIGITS_MIN / 2 && key.toHex().startsWith(text))
-                        || trusted.getOrDefault(key, chosen.getOrDefault(key, ""))
-                                .toLowerCase(Locale.ROOT)
-                                .contains(text))
+                .filter(key -> {
+                    String name = trusted.getOrDefault(key, chosen.getOrDefault(key, ""))
+                            .toLowerCase(Locale.ROOT);
+                    return (text.length() >= DIGITS_MIN / 2 && key.toHex().startsWith(text))
+                            || name.contains(text)
+                            || (name + " " + key.toHex()).startsWith(unquoted);
+                })
                 .sorted(Comparator.comparing(key -> !isTrusted(key)));
     }
 

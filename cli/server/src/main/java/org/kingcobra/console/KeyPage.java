@@ -18,13 +18,18 @@ import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.mac.Asset;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.AssetBalance;
 import org.kingcobra.mac.LedgerQueries.AssetsOf;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.ListAssets;
 
 /** The page of any key: whether the group serves it, its money, its record with the court, and its cases and channels. */
 record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
+    private static final int ASSETS_SEARCHED = 4 * LedgerQueries.PAGE_PAYMENTS;
+    private static final Balance NOTHING = new Balance(0, 0);
+
     /**
      * A later key leads to its client. The payments are those before a number, or with 0 the newest.
      *
@@ -35,7 +40,7 @@ record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
         Optional<Permit> permit = Lookups.find(client, new PermitOf(key)).flatMap(found -> found);
         Optional<List<AssetBalance>> accounts =
                 Lookups.find(client, new AssetsOf(key, Optional.ofNullable(parameters.get("after"))));
-        List<AssetBalance> listed = accounts.orElse(List.of());
+        List<AssetBalance> listed = accounts.orElseGet(() -> inIssuedAssets(key));
         String asset = parameters.getOrDefault(
                 "asset", held(listed, permit.map(Permit::party).orElse("")));
         Amounts amounts = names.amounts().including(client, asset);
@@ -69,7 +74,9 @@ record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                 "{}{}<div class='figures'>{}{}</div>",
                 Html.heading(role, names.unlinked(key), Html.code(key), laterKey),
                 notices(permit, listed).map(text -> Html.of("<p class='warning'><b>{}</b></p>", text)),
-                balance.map(account::figures).orElse(isHidden ? Html.figure("balance", "private") : Html.EMPTY),
+                balance.filter(own -> !listed.isEmpty() || !own.equals(NOTHING))
+                        .map(account::figures)
+                        .orElse(isHidden && balance.isEmpty() ? Html.figure("balance", "private") : Html.EMPTY),
                 member.filter(record -> record.bond() > 0).map(this::bond));
         return Optional.of(new Detail(names.text(key), head, sections));
     }
@@ -91,12 +98,36 @@ record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                 .orElse(Asset.FIRST);
     }
 
+    static boolean isBarred(Permit permit) {
+        return permit.state() != Permit.State.PERMITTED && permit.state() != Permit.State.UNLISTED;
+    }
+
+    /** An issuer may not list a holder's accounts, but may read those in its own assets. */
+    private List<AssetBalance> inIssuedAssets(ClientId key) {
+        List<Asset> listed = Lookups.pages(
+                client::call,
+                LedgerQueries.PAGE_PAYMENTS,
+                ASSETS_SEARCHED,
+                last -> new ListAssets(last.map(Asset::name)));
+        // A party's viewer reads as its issuer does, so the overview's assets are tried whoever issues them.
+        return Stream.concat(
+                        names.amounts().known().values().stream(),
+                        listed.stream().filter(asset -> asset.issuer().equals(client.id())))
+                .distinct()
+                .limit(LedgerQueries.PAGE_PAYMENTS - 1) // A full page would get a link to the next one.
+                .sorted(Comparator.comparing(Asset::name))
+                .flatMap(asset -> Lookups.find(client, new BalancesOf(List.of(key)).in(asset.name())).stream()
+                        .map(own -> new AssetBalance(asset, own.getFirst())))
+                .filter(each -> !each.balance().equals(NOTHING))
+                .toList();
+    }
+
     /** All that keeps the client from spending. */
     private Stream<String> notices(Optional<Permit> permit, List<AssetBalance> accounts) {
         return Streams.concat(
                 permit
+                        .filter(KeyPage::isBarred)
                         .map(Permit::state)
-                        .filter(state -> state != Permit.State.PERMITTED && state != Permit.State.UNLISTED)
                         .map(state -> "This client is " + (state == Permit.State.BANNED ? "banned" : "revoked")
                                 + ", so it cannot spend.")
                         .stream(),

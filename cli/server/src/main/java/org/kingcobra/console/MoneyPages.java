@@ -5,14 +5,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.admin.ClientRequests.PermitOf;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Hop;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.CoinCondition;
 import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HopPage;
@@ -32,7 +37,7 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
                 .map(payment -> including(payment.asset()).detail(payment, now));
     }
 
-    private MoneyPages including(String asset) {
+    MoneyPages including(String asset) {
         return new MoneyPages(client, names, amounts.including(client, asset));
     }
 
@@ -41,7 +46,7 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
         Html asset = Html.fact("Asset", names.link(AssetPages.path(payment.asset()), payment.asset()));
         Stream<Html> facts = Stream.of(
                 Html.fact("From", Html.code(payment.from())),
-                Html.fact("To", Html.code(payment.to())),
+                payment.kind() == Payment.Kind.RETIRED ? Html.EMPTY : Html.fact("To", Html.code(payment.to())),
                 amounts.hasSeveral() ? asset : Html.EMPTY,
                 Html.fact("Reference", reference(payment)),
                 VerdictSection.download(ConsolePage.PAYMENT_PATH + number, "payment-" + number));
@@ -62,11 +67,15 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
     }
 
     private Html describe(Payment payment) {
-        Html payer = names.of(payment.from());
+        return describe(payment, names::of);
+    }
+
+    Html describe(Payment payment, Function<ClientId, Html> name) {
+        Html payer = name.apply(payment.from());
         String amount = amounts.text(payment.amount(), payment.asset());
         return switch (payment.kind()) {
-            case MINTED -> Html.of("{} minted {} for {}", payer, amount, names.of(payment.to()));
-            case SENT, PAID -> Html.of("{} paid {} to {}", payer, amount, names.of(payment.to()));
+            case MINTED -> Html.of("{} minted {} for {}", payer, amount, name.apply(payment.to()));
+            case SENT, PAID -> Html.of("{} paid {} to {}", payer, amount, name.apply(payment.to()));
             case CHANGED -> Html.of("{} got a coin of {} for its own coins", payer, amount);
             case RETIRED -> Html.of("{} retired {}", payer, amount);
         };
@@ -77,7 +86,8 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
                 .filter(hop -> hop.payment().number() == payment.number())
                 .flatMap(hop -> hop.paid().stream())
                 .toList();
-        String lead = "The payee got " + Html.count(paid.size(), "coin") + ".";
+        String lead = (payment.kind() == Payment.Kind.RETIRED ? "It has retired " : "The payee got ")
+                + Html.count(paid.size(), "coin") + ".";
         return new Section("coins", "Coins", lead, chips(paid, payment.asset(), payment.number()));
     }
 
@@ -154,7 +164,7 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
     }
 
     private Html head(CoinId coin, CoinState state) {
-        Html badge = Html.of("<span class='badge'>{}</span>", Html.words(state.condition()));
+        Html badge = Html.of("<span class='badge'>{}</span>", condition(state));
         if (state.holder().isEmpty()) {
             return Html.heading("Coin " + coin.serial(), "Split, merged or retired", badge);
         }
@@ -162,6 +172,22 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
         Html title =
                 Html.of("Worth {}, held by {}", worth, names.of(state.holder().get()));
         return Html.heading("Coin " + coin.serial(), title, badge, Html.count(state.hop(), "hop") + " since its issue");
+    }
+
+    /** The ledger calls a coin free if it is not in escrow, even if its holder cannot spend it. */
+    String condition(CoinState coin) {
+        if (coin.condition() != CoinCondition.FREE) {
+            return Html.words(coin.condition());
+        }
+        ClientId holder = coin.holder().orElseThrow();
+        boolean isBlocked = Lookups.find(client, new PermitOf(holder))
+                .flatMap(found -> found)
+                .filter(KeyPage::isBarred)
+                .isPresent();
+        BalancesOf balance = new BalancesOf(List.of(holder)).in(coin.asset().orElseThrow());
+        boolean isFrozen =
+                Lookups.find(client, balance).map(all -> all.getFirst().isFrozen()).orElse(false);
+        return isBlocked || isFrozen ? "frozen" : "free";
     }
 
     private Section trail(Trail trail, long fromPayment) {

@@ -99,7 +99,7 @@ record MoneySection(KeyNames names, Amounts amounts) {
                         payment.time(),
                         reference(payment.reference())),
                 Html.of("{}<small>{}</small>", names.of(payment.from()), note),
-                names.of(payment.to()),
+                payment.kind() == Payment.Kind.RETIRED ? "–" : names.of(payment.to()),
                 Html.of("{}{}", amount, balance.map(after -> Html.of("<small>balance {}</small>", after))));
     }
 }

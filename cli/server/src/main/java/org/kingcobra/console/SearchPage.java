@@ -27,13 +27,19 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
     static final int QUERY_MAX = 128;
     private static final int HITS_MAX = 50;
     private static final String HINT =
-            "Search for a name, a channel, an asset, a key or its first four digits, or the number of a payment, coin or case. A key that the overview does not know needs all 64 digits.";
+            "Search for a name, a channel, a queue, an asset, a key or its first four digits, or the number of a payment, coin, case or conviction. A key that the overview does not know needs all 64 digits.";
     private static final Pattern NUMBER = Pattern.compile("(payment|coin|case|verdict|) *#?([1-9]\\d{0,17})");
 
     Detail read(String query) {
         String text = query.toLowerCase(Locale.ROOT);
         List<Html> hits = Streams.concat(
-                        numbered(text), keys(text, true), asset(query), channels(query), keys(text, false))
+                        numbered(text),
+                        keys(text, true),
+                        asset(query),
+                        channels(query),
+                        sensors(query),
+                        onOverview(text),
+                        keys(text, false))
                 .limit(HITS_MAX + 1L)
                 .toList();
         String count = hits.size() > HITS_MAX
@@ -65,20 +71,17 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
     }
 
     private Optional<Html> describe(String kind, long number) {
+        MoneyPages money = new MoneyPages(client, names, names.amounts());
         return switch (kind) {
             case "payment" ->
                 Lookups.find(client, new PaymentOf(number).in(Asset.ANY))
-                        .map(paid -> Html.of(
-                                "{} from {} to {}",
-                                names.amounts().text(paid.amount(), paid.asset()),
-                                names.unlinked(paid.from()),
-                                names.unlinked(paid.to())));
+                        .map(paid -> money.including(paid.asset()).describe(paid, names::unlinked));
             case "coin" ->
                 Lookups.find(client, new HoldersOf(List.of(new CoinId(number))).in(Asset.ANY))
                         .map(states -> states.get(0))
                         .map(coin -> coin.asset()
-                                .map(asset -> names.amounts().text(coin.denomination(), asset))
-                                .map(worth -> Html.of("worth {}, {}", worth, Html.words(coin.condition())))
+                                .map(asset -> money.including(asset).amounts().text(coin.denomination(), asset))
+                                .map(worth -> Html.of("worth {}, {}", worth, money.condition(coin)))
                                 .orElse(Html.of("split, merged or retired")));
             default ->
                 Lookups.find(client, new LookUpCase(number))
@@ -139,6 +142,33 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                                 channel.service()
                                         .map(name -> Html.of("the service {}", name))
                                         .orElseGet(() -> names.unlinked(channel.owner())))));
+    }
+
+    /** The findings name a sensor as CHANNEL/SENSOR. */
+    private Stream<Html> sensors(String query) {
+        int slash = query.lastIndexOf('/');
+        if (slash <= 0) {
+            return Stream.empty();
+        }
+        String channel = query.substring(0, slash);
+        return Lookups.find(client, new GetSensors(channel)).stream()
+                .flatMap(found -> found.config().rules().sensors().stream())
+                .filter(sensor -> sensor.name().equals(query.substring(slash + 1)))
+                .map(sensor ->
+                        hit("sensor", KeyNames.path(sensor.id()) + "?channel=" + channel, Html.quoted(query)));
+    }
+
+    /** Queues and the convictions of replicas have no page of their own. */
+    private Stream<Html> onOverview(String text) {
+        Stream<Html> queues = snapshot.health().waiting().queues().stream()
+                .map(queue -> queue.backlog().queue())
+                .filter(name -> name.toLowerCase(Locale.ROOT).contains(text))
+                .map(name -> hit("queue", "/#queues", Html.quoted(name)));
+        Stream<Html> convictions = snapshot.replicas().stream()
+                .flatMap(record -> record.convictions().stream())
+                .filter(each -> text.matches("conviction[ #-]*" + each.number()))
+                .map(each -> hit("conviction", "/#conviction-" + each.number(), names.unlinked(each.key())));
+        return Stream.concat(queues, convictions);
     }
 
     private static Html hit(String kind, String path, Html label) {

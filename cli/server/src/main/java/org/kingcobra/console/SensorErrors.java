@@ -69,28 +69,39 @@ record SensorErrors(Client client, KeyNames names) {
                 .toList();
         List<TimeChart.Point> points = new ArrayList<>();
         List<BigDecimal> errors = new ArrayList<>();
+        List<BigDecimal> beyondNoise = new ArrayList<>();
         for (int i = 0; i < rounds.size(); i++) {
             FusedValue agreed = rounds.get(i).value().orElseThrow();
             Instant time = rounds.get(i).time();
             answers.get(i).join().value().ifPresent(reading -> {
                 BigDecimal middle = unit.decimal(reading.lo() + reading.hi()).divide(BigDecimal.TWO);
                 points.add(new TimeChart.Point(time, agreed.lower(), middle, agreed.upper()));
-                errors.add(middle.subtract(agreed.estimate()));
+                BigDecimal error = middle.subtract(agreed.estimate());
+                errors.add(error);
+                if (error.abs().compareTo(middle.subtract(unit.decimal(reading.lo()))) > 0) {
+                    beyondNoise.add(error);
+                }
             });
         }
+        // An error within the reading's own half-width is noise, unless it is the bias of a drifting sensor.
+        int bias = errors.stream().reduce(BigDecimal.ZERO, BigDecimal::add).signum();
+        boolean isBiased = beyondNoise.isEmpty()
+                && channel.sensors().records().get(index).drift().isDrifting();
+        Stream<Html> sides = isBiased
+                ? Stream.of(side(errors, bias, errors.size(), unit))
+                : Stream.of(1, -1).map(sign -> side(beyondNoise, sign, errors.size(), unit));
         return Html.of(
-                "<div class='card'><h3>{} in {}</h3><p class='value'>{}{}<small>{}</small></p>{}</div>",
+                "<div class='card'><h3>{} in {}</h3><p class='value'>{}<small>{}</small></p>{}</div>",
                 new SensorSection.Row(channel.sensors(), index, names).title(),
                 names.link(ChannelPage.path(config.channel()), config.channel()),
-                side(errors, 1, unit),
-                side(errors, -1, unit),
+                sides,
                 "It has a reading in " + errors.size() + " of the last " + Html.count(rounds.size(), "round")
                         + " with a value.",
                 SensorSection.chart("Reading and bounds", points, config.rules()));
     }
 
     /** The median of the errors in one direction. */
-    private static Html side(List<BigDecimal> errors, int sign, ChannelRules.Unit unit) {
+    private static Html side(List<BigDecimal> errors, int sign, int rounds, ChannelRules.Unit unit) {
         List<BigDecimal> sizes = errors.stream()
                 .filter(error -> error.signum() == sign)
                 .map(BigDecimal::abs)
@@ -99,7 +110,8 @@ record SensorErrors(Client client, KeyNames names) {
         if (sizes.isEmpty()) {
             return Html.EMPTY;
         }
-        String words = unit.name() + (sign > 0 ? " too high in " : " too low in ") + Html.count(sizes.size(), "round");
+        String words = unit.name() + (sign > 0 ? " too high in " : " too low in ") + sizes.size() + " of "
+                + Html.count(rounds, "round");
         return Html.of("<span class='sentence'><b>{}</b> {}</span>", Html.number(sizes.get(sizes.size() / 2)), words);
     }
 }

@@ -17,10 +17,21 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
     private static final int SHOWN = 5;
 
     String headline() {
+        if (isCalm() && snapshot.status().isPresent()) {
+            return "The replicas are healthy, and nobody is convicted or suspended.";
+        }
         return topics.stream()
                 .findFirst()
                 .map(worst -> worst.labeled(worst.headline()) + ".")
                 .orElse("Nobody is convicted or suspended.");
+    }
+
+    /** A warning that is expected, or that anybody can cause, is lowered to a notice. It says nothing about the group's health. */
+    private boolean isCalm() {
+        return topics.stream()
+                .allMatch(topic -> snapshot.status().isPresent()
+                        && topic.severity() != topic.kind().severity
+                        && topic.evidence().isEmpty());
     }
 
     Html html(Html tolerance) {
@@ -36,7 +47,7 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
                 snapshot.readAt().map(at -> Html.of("<span>as of {}</span>", at)));
         return Html.of(
                 "<section id='summary'><h1 class='{}'>{}</h1><p class='facts'>{}</p><div id='warnings'>{}</div>\n{}</section>\n",
-                topics.isEmpty() ? "calm" : Html.words(topics.getFirst().severity()) + "-text",
+                isCalm() ? "calm" : Html.words(topics.getFirst().severity()) + "-text",
                 headline(),
                 facts,
                 topics.stream().filter(topic -> topic.evidence().isEmpty()).map(topic -> block("warning", topic)),
@@ -51,13 +62,15 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
         List<Topic> own = topics.stream()
                 .filter(topic -> topic.evidence().map(EvidenceStyle::of).equals(Optional.of(style)))
                 .toList();
+        boolean hasDecisions =
+                snapshot.court().filter(court -> !court.decisions().isEmpty()).isPresent();
         long accused = own.stream()
                 .flatMap(topic -> topic.findings().stream())
                 .flatMap(each -> each.key().stream())
                 .distinct()
                 .count();
         return Html.of(
-                "<div class='card {}{}' id='{}'><h2><span class='kind'>{}</span><span class='total'><b>{}</b> {}</span></h2><p class='meaning'>{}</p>{}</div>\n",
+                "<div class='card {}{}' id='{}'><h2><span class='kind'>{}</span><span class='total'><b>{}</b> {}</span></h2><p class='meaning'>{}{}</p>{}</div>\n",
                 style.cssClass(),
                 own.isEmpty() ? " empty" : "",
                 style.cssClass(),
@@ -65,6 +78,9 @@ record SummarySection(ConsoleSnapshot snapshot, KeyNames names, List<Topic> topi
                 Html.number(accused),
                 style == EvidenceStyle.PROOF ? "convicted" : "suspected",
                 style.meaning,
+                Html.when(
+                        style == EvidenceStyle.TESTIMONY && hasDecisions,
+                        " <a href='#verdicts'>Decided disputes</a> make nobody a suspect."),
                 own.stream().map(topic -> block("offense", topic)));
     }
 

@@ -114,7 +114,7 @@ final class VerdictSection {
                 style.cssClass(),
                 id,
                 style.title,
-                Html.number(rows.size()),
+                Html.count(rows.size(), "verdict"),
                 Html.folded(id + "-more", rows, SHOWN, some -> Html.of("<div class='list'>{}</div>", some.stream())));
     }
 

@@ -105,3 +105,5 @@ if (address.searchParams.has("token")) {
 }
 unfold(document.getElementById(location.hash.slice(1)));
 timer = setTimeout(poll, PAUSE_MILLIS);
+const folder = document.querySelector(".brand a").pathname;
+if (folder !== "/") localStorage.folder = folder;

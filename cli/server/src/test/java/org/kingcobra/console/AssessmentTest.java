@@ -38,6 +38,7 @@ import org.kingcobra.console.ConsoleSnapshot.AssetState;
 import org.kingcobra.console.Finding.Kind;
 import org.kingcobra.console.Finding.Owner;
 import org.kingcobra.console.Finding.Severity;
+import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Supply;
 
@@ -132,7 +133,7 @@ class AssessmentTest {
         assertHeadline(
                 overview(snapshot("acme").withStatus(READY, Optional.empty())),
                 "calm",
-                "Nobody is convicted or suspended.");
+                "The replicas are healthy, and nobody is convicted or suspended.");
 
         assertThrows(
                 Governance.MoreApprovalsNeededException.class,
@@ -174,6 +175,19 @@ class AssessmentTest {
                 .withReported(List.of(new ReportedReplica(2, 1, Instant.EPOCH, List.of(reporter))));
 
         assertHas(between(overview(snapshot), "testimony", "replicas"), reporter.toHex(), "revoke that client");
+    }
+
+    @Test
+    void theArbitersOfANewGroupAreNoHeadline() {
+        ServiceHarness fresh = ServiceHarness.with(ConsoleTown.mounts());
+        fresh.advanceTo(Instant.parse("2030-01-01T00:00:00Z"));
+        Client authority = fresh.client("authority");
+        authority.call(new Enroll(ConsoleTown.key("arbiter")));
+        ConsoleSnapshot snapshot = ConsoleSnapshot.read(authority, Map.of(), Instant.parse("2030-01-02T00:00:00Z"));
+
+        String page = overview(snapshot.withStatus(READY, Optional.empty()));
+        assertHeadline(page, "calm", "The replicas are healthy, and nobody is convicted or suspended.");
+        assertHas(between(page, "summary", "replicas"), "1 of 1 arbiter is silent");
     }
 
     @Test

@@ -76,7 +76,7 @@ class AssetPagesTest {
         assertHas(open(site, "/payment/101", Map.of()), "minted 7.5 acme:99", "The payee got 1 coin");
         assertHas(open(site, "/coin/" + coin, Map.of()), "Worth 1,234.50 bolt:EUR", "minted 1,234.50 bolt:EUR");
         assertHas(open(site, "/search", Map.of("q", "acme:99")), "/asset?name=acme%3A99");
-        assertHas(open(site, "/search", Map.of("q", "payment 101")), "75 units of acme:99");
+        assertHas(open(site, "/search", Map.of("q", "payment 101")), "minted 7.5 acme:99");
         assertEquals(
                 ConsoleSite.Outcome.NOT_FOUND,
                 site.page(account, Map.of("asset", "<img>")).outcome());

@@ -27,6 +27,7 @@ import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.DefineAsset;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.Buy;
@@ -160,5 +161,31 @@ class ClerkPagesTest {
         frank.call(new Concede(number));
         assertHas(open(CasePage.path(number)), order, "2.50 acme:EUR back to", "and 0.00 acme:EUR to");
         assertHas(open(erin), "href='" + CasePage.path(number) + "'");
+    }
+
+    @Test
+    void aCoinOfAFrozenOrRevokedHolderIsNotCalledFree() {
+        assertHas(open("/coin/1"), "badge'>free<");
+        acme.call(new Money.Freeze(erin.id(), true).in(EUR));
+        assertHas(open("/coin/1"), "badge'>frozen<");
+        assertHas(open("/search?q=coin+1"), "1,235.11 acme:EUR, frozen");
+        acme.call(new Money.Freeze(erin.id(), false).in(EUR));
+        new GroupAuthority(acme).revoke(erin.id());
+        assertHas(open("/coin/1"), "badge'>frozen<");
+    }
+
+    @Test
+    void burntMoneyHasNoPayee() {
+        long number = erin.call(new Money.Burn(11, Optional.of(EUR))).number();
+        assertHas(open(erin), "retired</small></td><td data-label='To'>–<");
+        assertHas(open("/search?q=payment+" + number), "retired 0.11 acme:EUR");
+        assertLacks(open("/payment/" + number), "<dt>To", "The payee got", issuer.toHex());
+    }
+
+    @Test
+    void theRefundOfAnOpenHoldLiesInTheFuture() {
+        long deadline = group.agreedTimeMicros() + MarketLimits.HOUR_MICROS;
+        erin.call(new OpenEscrow(frank.id(), 30, deadline, Optional.of(EUR)));
+        assertHas(open(erin), "open; a refund is due at <time>2030-01-01 01:00");
     }
 }

@@ -100,7 +100,8 @@ class ConsolePageTest {
         assertHas(between(page, "statistics", "testimony"), "cheat", "6 of the last 6 observations were bad");
         assertLacks(between(page, "statistics", "testimony"), "forger", "sloppy");
         assertLacks(between(page, "summary", "replicas"), "sloppy");
-        assertHas(between(page, "verdicts-testimony", "tree"), "sloppy", "claim upheld");
+        assertHas(between(page, "testimony", "replicas"), "Decided disputes</a> make nobody a suspect.");
+        assertHas(between(page, "verdicts-testimony", "tree"), "sloppy", "claim upheld", " verdicts</span></h3>");
         assertHas(
                 page,
                 "That bound holds only if",
@@ -296,7 +297,7 @@ class ConsolePageTest {
     void oneReplicaCannotMakeUpAServiceOrItsStorage() {
         String page = ConsolePage.html(
                 ConsoleSnapshot.unread(Digest.ZERO).withStatus(status(0, 0, 0, 0), Optional.empty()), List.of());
-        assertHas(between(page, "services", "replicas"), "shop", "2.0 KiB of 1.0 MiB");
+        assertHas(between(page, "services", "legend"), "shop", "2.0 KiB of 1.0 MiB");
         assertLacks(page, "invented");
     }
 
@@ -326,7 +327,7 @@ class ConsolePageTest {
 
         String page = partyPage(acme);
         assertHas(between(page, "proposals", "parties"), "shop.motto", "&lt;img", "1 of 2", "bolt");
-        assertHas(between(page, "parties", "replicas"), "acme", "cedar", ">1<");
+        assertHas(between(page, "parties", "legend"), "acme", "cedar", ">1<");
         assertLacks(page, "<img", "\u202e");
         assertHas(partyPage(group.client("clerk")), "cedar", "own key");
         assertLacks(partyPage(group.client("clerk")), "ChangeSetting");

@@ -44,6 +44,10 @@ import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
+import org.kingcobra.mac.Asset;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.market.MarketCommands.CreateQueue;
 
 /** The live pages and the warnings of a harness. The default reader is the mint, which sees every account and case. */
 class ConsoleSiteTest {
@@ -310,9 +314,9 @@ class ConsoleSiteTest {
             channels.forEach(channel -> town.measure(channel, 3_000, channel.equals("a") ? -2_500 : 1_500));
             harness.advance(MINUTE);
         }
-        String low = "<b>25</b> °C too low in 5 rounds";
+        String low = "<b>25</b> °C too low in 5 of 5 rounds";
         assertHas(open("/channel?name=a"), low);
-        assertHas(open(path("window")), low, "<b>15</b> °C too high in 5 rounds");
+        assertHas(open(path("window")), low, "<b>15</b> °C too high in 5 of 5 rounds");
         assertHas(between(open("/"), "statistics", "testimony"), "a/window", "e/window", "<b>1</b> suspected");
 
         Pattern probability = Pattern.compile("probability of at most [\\d.]+ %");
@@ -339,7 +343,7 @@ class ConsoleSiteTest {
             harness.advance(MINUTE);
         }
         assertHas(open("/"), ">1 sensor is silent.</h1>", "hall/mute", "hall/warm</a>: it reads too high");
-        assertHas(open("/channel?name=hall"), ">drifting<", ">silent<", "too high in 16 rounds");
+        assertHas(open("/channel?name=hall"), ">drifting<", ">silent<", "too high in 16 of 16 rounds");
         assertEquals(List.of(KeyNames.path(sensors.get(6).id())), links(search("warm"), "'hit'"));
     }
 
@@ -362,5 +366,44 @@ class ConsoleSiteTest {
         assertEquals(List.of(), warnings());
         harness.advance(Duration.ofHours(3));
         assertEquals(List.of("alice: last seen 3 h ago"), warnings());
+    }
+
+    @Test
+    void anIssuerFindsItsCustomerInItsOwnAsset() {
+        reader = harness.client("bank");
+        town.client("authority").call(new DefineAsset(new Asset("EUR", reader.id(), 2, 1_000_000)));
+        reader.call(new MintAmount(950, ConsoleTown.key("alice")).in("EUR"));
+
+        assertHas(open(path("alice")), "<b>9.50 EUR</b><small>balance", "Payments in EUR", "+9.50 EUR");
+    }
+
+    @Test
+    void noiseIsNoErrorOfASensor() {
+        town.openChannel("alice", "hall", "°C", MINUTE);
+        for (int round = 1; round <= SensorErrors.ROUNDS; round++) {
+            town.measure("hall", 2_000, round % 5 == 0 ? 800 : round % 2 == 0 ? 4 : -4);
+            harness.advance(MINUTE);
+        }
+        String page = open(path("window") + "?channel=hall");
+        assertHas(page, "<b>8</b> °C too high in 3 of 16 rounds");
+        assertLacks(page, "too low", "<small>balance");
+        assertLacks(open(path("door") + "?channel=hall"), "too high", "too low");
+    }
+
+    @Test
+    void searchFindsWhatThePagesPrint() {
+        town.openChannel("mallory", "hall", "°C", MINUTE);
+        town.client("authority").call(new CreateQueue("invoices", 1));
+        town.join("bob", "Bob");
+        Map.of(
+                        "hall/door",
+                        path("door") + "?channel=hall",
+                        "alice " + ConsoleTown.key("alice").abbreviated(),
+                        path("alice"),
+                        "“Bob” " + ConsoleTown.key("bob").abbreviated(),
+                        path("bob"))
+                .forEach((text, hit) -> assertEquals(List.of(hit), links(search(text), "'hit'"), text));
+        assertHas(search("invoices"), "href='/#queues'");
+        List.of("hall/roof", "conviction 1").forEach(text -> assertHas(search(text), "Nothing matches."));
     }
 }

@@ -26,6 +26,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.authority.AuthorityCommands;
+import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
@@ -50,7 +51,7 @@ final class ConsoleFeed implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(2);
 
     private final Client client;
-    private final GroupConfig config;
+    private final GroupConfig atStart;
 
     private final InstantSource clock = InstantSource.system();
     private final ExecutorService readers = Executors.newCachedThreadPool(
@@ -67,7 +68,7 @@ final class ConsoleFeed implements AutoCloseable {
 
     ConsoleFeed(Client client, Identity identity, GroupConfig config, Set<ClientId> seeds, Duration timeout) {
         this.client = client;
-        this.config = config;
+        atStart = config;
         Supplier<ConsoleReader> reader = Suppliers.memoize(() -> new ConsoleReader(
                 client,
                 seeds.stream()
@@ -79,8 +80,14 @@ final class ConsoleFeed implements AutoCloseable {
         probe = new OnDemandValue<>(this::measureLatency, STATUS, clock, readers);
     }
 
+    /** The group file with the newest members, which the client learns from the replicas. */
+    private GroupConfig config() {
+        return atStart.withChain(Relay.of(client).configurations());
+    }
+
     /** Each name takes a query. So they are resolved when the key folder has changed, and each minute for replaced keys. */
     private Map<ClientId, String> names() {
+        GroupConfig config = config();
         Map<ClientId, String> inFolder = ConsoleSnapshot.namesOf(
                 config, config.chain().newest().parties().getOrDefault(client.key(), ""));
         if (!inFolder.equals(keyNames) || clock.instant().isAfter(namesDue)) {
@@ -92,7 +99,7 @@ final class ConsoleFeed implements AutoCloseable {
     }
 
     private ConsoleSnapshot withParties(ConsoleSnapshot snapshot) {
-        return config.chain().newest().parties().isEmpty()
+        return config().chain().newest().parties().isEmpty()
                 ? snapshot
                 : snapshot.withParties(PartyState.read(client, new RequestText(client)::describe));
     }
@@ -100,7 +107,7 @@ final class ConsoleFeed implements AutoCloseable {
     /** The reports are dated by the start, because only a replica that is down makes the end late. */
     private GroupStatus readStatus(Identity key, Duration timeout) {
         Instant start = clock.instant();
-        GroupStatus reports = Clients.status(config, key, timeout);
+        GroupStatus reports = Clients.status(config(), key, timeout);
         activity.updateAndGet(known -> known.withStatus(start, reports));
         return reports;
     }
@@ -127,7 +134,7 @@ final class ConsoleFeed implements AutoCloseable {
                         client,
                         status.latest()
                                 .current()
-                                .map(reports -> snapshot.withStatus(reports, config.historyId()))
+                                .map(reports -> snapshot.withStatus(reports, atStart.historyId()))
                                 .orElse(snapshot),
                         requireNonNull(activity.get()),
                         agreed.problem())
@@ -154,7 +161,7 @@ final class ConsoleFeed implements AutoCloseable {
                 .filter(conviction -> conviction.number() == number)
                 .findFirst()
                 .map(conviction ->
-                        ProofFile.fetch(client, conviction, new GroupAuthority(client).chain(config.chain())));
+                        ProofFile.fetch(client, conviction, new GroupAuthority(client).chain(config().chain())));
     }
 
     @Override

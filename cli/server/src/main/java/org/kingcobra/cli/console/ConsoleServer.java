@@ -25,6 +25,7 @@ import org.kingcobra.console.ConsolePage;
 import org.kingcobra.console.ConsoleSite;
 import org.kingcobra.console.Finding;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.mac.Asset;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 
 /**
@@ -33,6 +34,8 @@ import org.kingcobra.mac.LedgerQueries.PaymentOf;
  */
 final class ConsoleServer implements AutoCloseable {
     private static final int WORKERS = 8;
+    private static final String NO_TOKEN =
+            "the token is missing or wrong: open the whole address that 'kingcobra console' has printed";
 
     /** Any port is accepted, because a tunnel may have another one. */
     private static final Pattern OWN_HOST =
@@ -103,9 +106,9 @@ final class ConsoleServer implements AutoCloseable {
         }
         boolean logsIn = login.isIn(parameters);
         if (!logsIn && !login.isIn(headers)) {
-            FullHttpResponse refusal = text(
-                    HttpResponseStatus.UNAUTHORIZED,
-                    "the token is missing or wrong: open the whole address that 'kingcobra console' has printed");
+            FullHttpResponse refusal = request.uri().equals("/") && isLinkToPage
+                    ? html(HttpResponseStatus.UNAUTHORIZED, ConsolePage.entrance(NO_TOKEN))
+                    : text(HttpResponseStatus.UNAUTHORIZED, NO_TOKEN);
             refusal.headers().set("WWW-Authenticate", "Bearer");
             return refusal;
         }
@@ -128,14 +131,17 @@ final class ConsoleServer implements AutoCloseable {
             case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
             case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
         };
-        String html = page.html().replaceAll(" (href|action)='(?=/)", "$0" + folder); // Text has no bare quotes.
+        return html(status, page.html().replaceAll(" (href|action)='(?=/)", "$0" + folder)); // Text has no bare quotes.
+    }
+
+    private static FullHttpResponse html(HttpResponseStatus status, String html) {
         return HttpPort.response(status, "text/html; charset=utf-8", html.getBytes(UTF_8));
     }
 
     private FullHttpResponse receipt(String path, long number) {
         Optional<ByteString> file = switch (path) {
             case ConsolePage.VERDICT_PATH -> feed.receipt(new LookUpVerdict(number));
-            case ConsolePage.PAYMENT_PATH -> feed.receipt(new PaymentOf(number));
+            case ConsolePage.PAYMENT_PATH -> feed.receipt(new PaymentOf(number).in(Asset.ANY));
             default -> feed.convictionProof(number);
         };
         return file.map(bytes -> HttpPort.response(HttpResponseStatus.OK, "application/cbor", bytes.toByteArray()))

@@ -43,11 +43,16 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.request.NamedRequest;
+import org.kingcobra.bft.model.Address;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.CommandRun;
@@ -58,12 +63,18 @@ import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
+import org.kingcobra.mac.Asset;
+import org.kingcobra.mac.LedgerCommands.DefineAsset;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.server.KingCobra;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -78,12 +89,15 @@ import org.openqa.selenium.logging.LoggingPreferences;
 @SuppressWarnings("NullAway.Init") // JUnit calls start first
 class ConsoleIT {
     private static final int TAMPERED = 3;
+    private static final int SUCCESSOR = 4;
+    private static final int PHONE_PIXELS = 390;
+    private static final Path SCREENSHOTS = Path.of("target/screenshots");
 
     private LoopbackGroup group;
     private Path folder;
     private GroupConfig config;
     private ConsoleTown town;
-    private Thread console;
+    private RunningConsole console;
     private URI printed;
     private URI url;
     private String token;
@@ -113,16 +127,29 @@ class ConsoleIT {
                     .isPresent();
         });
 
+        console = startConsole("authority");
+        printed = console.printed;
+        url = printed.resolve("/");
+        token = Files.readString(folder.resolve("authority.console-token")).strip();
+    }
+
+    private record RunningConsole(Thread thread, URI printed) {
+        void stop() throws InterruptedException {
+            thread.interrupt();
+            thread.join();
+        }
+    }
+
+    private RunningConsole startConsole(String key) {
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out);
-        console = new Thread(() -> KingCobra.COMMANDS.run(writer, writer, "console", "--config=" + file, "--port=0"));
-        console.start();
+        String[] arguments = {"console", "--config=" + folder.resolve(GroupConfig.FILE_NAME), "--port=0", "--as=" + key};
+        Thread thread = new Thread(() -> KingCobra.COMMANDS.run(writer, writer, arguments));
+        thread.start();
         await("the console's first line", () -> out.toString().contains("\n"));
         Matcher address = Pattern.compile("http://\\S+").matcher(out.toString());
         assertTrue(address.find(), out::toString);
-        printed = URI.create(address.group());
-        url = printed.resolve("/");
-        token = Files.readString(folder.resolve("authority.console-token")).strip();
+        return new RunningConsole(thread, URI.create(address.group()));
     }
 
     private static Mount[] mounts(int id) {
@@ -136,8 +163,7 @@ class ConsoleIT {
     @AfterAll
     void stop() throws InterruptedException {
         group.close();
-        console.interrupt();
-        console.join();
+        console.stop();
     }
 
     @Test
@@ -239,7 +265,7 @@ class ConsoleIT {
         try {
             browser.executeCdpCommand(
                     "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
-            resize(1_280);
+            resize(1_280, 800);
             browser.get(printed.toString());
             awaitText("#tolerance.good", "1 more fault tolerated");
             assertEquals(site().toString(), browser.getCurrentUrl());
@@ -270,11 +296,13 @@ class ConsoleIT {
                     town.client("alice").faultRecord().convictions().get(0).replica());
             assertInstanceOf(Proven.Answered.class, download("#conviction-1"));
 
-            resize(400);
-            assertEquals(400L, script("return document.documentElement.scrollWidth"));
+            awaitPage("conviction", "#conviction-1", "Download the receipt");
             checkIsolation();
+            checkWaysBackToTheOverview();
             checkMoneyPages();
             checkWarningsAndCharts();
+            replaceTheConvictedReplica();
+            checkASecondAssetAsItsIssuer();
             checkCasePage();
             checkStaleness();
         } finally {
@@ -311,20 +339,87 @@ class ConsoleIT {
                                 + "new Image().src = 'http://127.0.0.1:1/'"));
     }
 
-    private void checkMoneyPages() throws IOException {
-        long payment = town.pay("alice", "mallory", 30, "invoice 17");
-        browser.findElement(By.id("query")).sendKeys("alice", Keys.ENTER);
-        awaitPage("#hits", "alice");
+    private void checkWaysBackToTheOverview() throws IOException {
+        browser.get(url.toString());
+        await("the overview", () -> site().toString().equals(browser.getCurrentUrl()));
+        awaitPage("overview", "#proof", "convicted");
+        assertEquals(
+                "underline",
+                browser.findElement(By.cssSelector("#proof a[href='#conviction-1']"))
+                        .getCssValue("text-decoration-line"));
+
+        search("conviction 1");
+        awaitText("#hits", "replica " + TAMPERED);
         click(".hit");
-        awaitPage(".figures", "270balance");
-        click("a[href$='/payment/" + payment + "']");
-        awaitPage("h1", "paid 30 to");
+        awaitText("#conviction-1[open]", "Download the receipt");
+    }
+
+    private void search(String text) {
+        browser.findElement(By.id("query")).sendKeys(text, Keys.ENTER);
+    }
+
+    /** The group file keeps the first configuration. */
+    private void replaceTheConvictedReplica() throws IOException {
+        GroupAuthority authority = new GroupAuthority(group.client(config.identity(GroupConfig.AUTHORITY)));
+        Identity key = Identities.generate();
+        Address address = FreeAddresses.next();
+        config.saveIdentity("replica-" + SUCCESSOR, key);
+        authority.replace(TAMPERED, key.id(), address.toString());
+        GroupConfig changed = config.withAddress(SUCCESSOR, address).withChain(authority.chain(config.chain()));
+        group.adopt(Replicas.join(changed, SUCCESSOR, mounts(SUCCESSOR)));
+        authority.awaitVoting(SUCCESSOR);
+
+        click(".brand a");
+        awaitText("#tolerance.good", "1 more fault tolerated");
+        awaitPage("replaced", "#replica-" + SUCCESSOR, "ready");
+    }
+
+    /** The bank may read only the accounts in its own asset. */
+    private void checkASecondAssetAsItsIssuer() throws IOException, InterruptedException {
+        config.saveIdentity("bank", Identities.wellKnown("bank"));
+        config.keys().saveName("carol", ConsoleTown.key("carol"));
+        town.client("authority").call(new DefineAsset(new Asset("EUR", ConsoleTown.key("bank"), 2, 1_000_000)));
+        town.client("bank").call(new MintAmount(10_000, ConsoleTown.key("carol")).in("EUR"));
+        long payment = town.client("carol")
+                .call(new Money.Pay(ConsoleTown.key("alice"), 950).in("EUR"))
+                .number();
+        town.client("carol").call(new Money.Burn(11, Optional.of("EUR")));
+        town.client("bank").call(new Money.Freeze(ConsoleTown.key("alice"), true).in("EUR"));
+        RunningConsole bank = startConsole("bank");
+        try {
+            browser.get(bank.printed.toString());
+            awaitPage("issuer-overview", "#money", "99.89 EUR");
+            search("carol " + ConsoleTown.key("carol").abbreviated());
+            awaitText("#hits", "carol");
+            click(".hit");
+            awaitPage("issuer-customer", ".figures", "90.39 EURbalance");
+            click("a[href$='/payment/" + payment + "']");
+            awaitPage("issuer-payment", "h1", "paid 9.50 EUR to");
+            assertEquals(950, downloadPayment(payment).amount());
+            click(".chips a");
+            awaitPage("issuer-coin", "#subject .badge", "frozen");
+        } finally {
+            bank.stop();
+        }
+    }
+
+    private Payment downloadPayment(long number) throws IOException {
         Reply reply =
                 assertInstanceOf(Proven.Answered.class, download("#subject")).reply();
-        assertEquals(
-                30, NamedRequest.answer(new PaymentOf(payment), reply).orThrow().amount());
+        return NamedRequest.answer(new PaymentOf(number), reply).orThrow();
+    }
+
+    private void checkMoneyPages() throws IOException {
+        long payment = town.pay("alice", "mallory", 30, "invoice 17");
+        search("alice");
+        awaitPage("search", "#hits", "alice");
+        click(".hit");
+        awaitPage("account", ".figures", "270balance");
+        click("a[href$='/payment/" + payment + "']");
+        awaitPage("payment", "h1", "paid 30 to");
+        assertEquals(30, downloadPayment(payment).amount());
         click(".chips a");
-        awaitPage("#trail", "<img src=");
+        awaitPage("coin", "#trail", "<img src=");
     }
 
     private void checkWarningsAndCharts() throws IOException {
@@ -335,10 +430,10 @@ class ConsoleIT {
         awaitText("#type-without-sellers", "forecast");
         awaitText("#rate figcaption", "envelopes/s");
         awaitText("#latency figcaption", "in ms");
-        awaitPage("#stale-channel", "hall: last value");
+        awaitPage("warnings", "#stale-channel", "hall: last value");
         checkThatStatusAgrees();
         click("#stale-channel a");
-        awaitPage("#subject .axis", "21.4");
+        awaitPage("channel", "#subject .axis", "21.4");
         awaitText("#subject .value", " ago");
     }
 
@@ -361,21 +456,29 @@ class ConsoleIT {
         town.offer("seller");
         long number = town.cheat("seller", "alice");
         browser.get(site() + "case/" + number);
-        awaitPage(".steps [aria-current=step]", "answer");
+        awaitPage("case", ".steps [aria-current=step]", "answer");
         browser.findElement(By.id("query")).sendKeys("half a na");
         town.client("seller").call(new Concede(number));
-        awaitPage("#subject dl", "conceded by the accused");
+        awaitPage("verdict", "#subject dl", "conceded by the accused");
         assertEquals("half a na", script("return document.activeElement.value"));
     }
 
-    /** Also checks that the page fits both widths, and has made no element of a name. */
-    private void awaitPage(String selector, String text) {
+    /** Also checks that the page and its menu fit both widths, that no step breaks, and that no name has made an element. */
+    private void awaitPage(String screenshot, String selector, String text) throws IOException {
         awaitText(selector, text);
-        for (int width : List.of(400, 1_280)) {
-            resize(width);
-            assertEquals(
-                    List.of((long) width, 0L),
-                    script("return [document.documentElement.scrollWidth, document.images.length]"));
+        for (int width : List.of(PHONE_PIXELS, 1_280)) {
+            resize(width, 1_400);
+            Files.write(
+                    Files.createDirectories(SCREENSHOTS).resolve(screenshot + "-" + width + ".png"),
+                    browser.getScreenshotAs(OutputType.BYTES));
+            assertEquals(List.of((long) width, 0L, List.of()), script("""
+                    const broken = [...document.querySelectorAll('nav a, .steps li')].filter(each => {
+                      const text = document.createRange();
+                      text.selectNodeContents(each);
+                      return text.getClientRects().length > 1 || text.getBoundingClientRect().right > innerWidth;
+                    });
+                    return [document.documentElement.scrollWidth, document.images.length, broken.map(each => each.textContent)];
+                    """), screenshot);
         }
     }
 
@@ -383,16 +486,15 @@ class ConsoleIT {
         browser.findElement(By.cssSelector(selector)).click();
     }
 
-    private void checkStaleness() throws InterruptedException {
-        group.crash(0, 1, 2, 3);
+    private void checkStaleness() throws IOException, InterruptedException {
+        group.crash(0, 1, 2, TAMPERED, SUCCESSOR);
         awaitText(".stale #banner", "The group does not answer.");
         awaitText("#subject dl", "conceded by the accused");
         click(".brand a");
         awaitText("#proof .total", "8 convicted");
-        awaitText("h1", "Too many voters are not ready");
+        awaitPage("stopped", "h1", "Too many voters are not ready: replicas 0, 1, 2, 4.");
         awaitText(".stale #banner", "The group does not answer.");
-        console.interrupt();
-        console.join();
+        console.stop();
         awaitText(".stale #banner", "The console does not answer");
     }
 
@@ -442,10 +544,10 @@ class ConsoleIT {
                 .findFirst();
     }
 
-    private void resize(int width) {
+    private void resize(int width, int height) {
         browser.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
-                Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
     private double topPixels(String selector) {
