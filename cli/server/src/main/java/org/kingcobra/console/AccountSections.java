@@ -54,7 +54,9 @@ record AccountSections(Client client, KeyNames names, Amounts amounts, ClientId 
     }
 
     private List<Object> cells(EscrowState hold) {
-        Html end = hold.deadline().map(at -> Html.of("open; a refund is due at {}", at)).orElse(Html.of("held by a service"));
+        Html end = hold.deadline()
+                .map(at -> Html.of("open; a refund is due at {}", at))
+                .orElse(Html.of("held by a service"));
         return List.of(
                 Html.of("{}{}", end, MoneySection.reference(hold.reference())),
                 names.of(hold.payer()),

@@ -59,7 +59,9 @@ public final class Assessment {
                     .limit(NAMES_SHOWN)
                     .map(each -> each.name() + (evidence.isPresent() ? " for " : ": ") + each.reason())
                     .collect(Collectors.joining(
-                            ", ", " (", findings.size() > NAMES_SHOWN ? "; 'kingcobra status --json' lists more). " : "). "));
+                            ", ",
+                            " (",
+                            findings.size() > NAMES_SHOWN ? "; 'kingcobra status --json' lists more). " : "). "));
             return Stream.of(labeled(headline + subjects + advice));
         }
     }

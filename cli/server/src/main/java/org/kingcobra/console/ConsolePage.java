@@ -40,9 +40,8 @@ public record ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String polic
     private static final String POLICY = "default-src 'none'; base-uri 'none'; img-src data:; style-src " + hash(STYLE);
 
     /** The Content-Security-Policy of a live page. It allows the page's own style and script, and requests to its origin. */
-    public static final String LIVE_POLICY =
-            POLICY + "; form-action 'self'; script-src " + hash(SCRIPT) + " " + hash(RETURN_SCRIPT)
-                    + "; connect-src 'self'";
+    public static final String LIVE_POLICY = POLICY + "; form-action 'self'; script-src " + hash(SCRIPT) + " "
+            + hash(RETURN_SCRIPT) + "; connect-src 'self'";
 
     /**
      * One section of a page. The page's policy blocks styles and scripts in its body.

@@ -185,8 +185,9 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
                 .filter(KeyPage::isBarred)
                 .isPresent();
         BalancesOf balance = new BalancesOf(List.of(holder)).in(coin.asset().orElseThrow());
-        boolean isFrozen =
-                Lookups.find(client, balance).map(all -> all.getFirst().isFrozen()).orElse(false);
+        boolean isFrozen = Lookups.find(client, balance)
+                .map(all -> all.getFirst().isFrozen())
+                .orElse(false);
         return isBlocked || isFrozen ? "frozen" : "free";
     }
 

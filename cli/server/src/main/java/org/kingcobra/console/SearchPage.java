@@ -154,8 +154,7 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
         return Lookups.find(client, new GetSensors(channel)).stream()
                 .flatMap(found -> found.config().rules().sensors().stream())
                 .filter(sensor -> sensor.name().equals(query.substring(slash + 1)))
-                .map(sensor ->
-                        hit("sensor", KeyNames.path(sensor.id()) + "?channel=" + channel, Html.quoted(query)));
+                .map(sensor -> hit("sensor", KeyNames.path(sensor.id()) + "?channel=" + channel, Html.quoted(query)));
     }
 
     /** Queues and the convictions of replicas have no page of their own. */

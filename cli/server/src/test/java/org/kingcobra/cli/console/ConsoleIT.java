@@ -143,7 +143,8 @@ class ConsoleIT {
     private RunningConsole startConsole(String key) {
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out);
-        String[] arguments = {"console", "--config=" + folder.resolve(GroupConfig.FILE_NAME), "--port=0", "--as=" + key};
+        String[] arguments = {"console", "--config=" + folder.resolve(GroupConfig.FILE_NAME), "--port=0", "--as=" + key
+        };
         Thread thread = new Thread(() -> KingCobra.COMMANDS.run(writer, writer, arguments));
         thread.start();
         await("the console's first line", () -> out.toString().contains("\n"));
