@@ -221,6 +221,11 @@ final class CapturedValues {
         return files.isFollowed(type) && files.isOwn(type);
     }
 
+    /** Drops the values that another instance does not share. */
+    void retainEqual(CapturedValues other) {
+        hashes.entrySet().retainAll(other.hashes.entrySet());
+    }
+
     /** The hashes by name. */
     SortedMap<String, Long> hashes() {
         SortedMap<String, Long> bounded = new TreeMap<>();

@@ -88,7 +88,7 @@ public final class DeterminismCheck {
 
     /**
      * As {@link #ofObject}, for a state machine around a database. An instance would need a folder and open the database,
-     * so the class stands for it. It has no arguments to compare, because folders and sizes of caches differ between hosts.
+     * so the class stands for it. Its arguments come from {@link #argumentsOfDatabase}.
      *
      * @param factory the function that makes its instances
      */
@@ -99,6 +99,24 @@ public final class DeterminismCheck {
         check.report.publish(name);
         return new CheckedCode(
                 hash(walk -> walk.reachClass(type, factory), Map.of()), ImmutableSortedMap.of(), check.defaults);
+    }
+
+    /**
+     * The hashes of the plain values in a new state machine around a database, as {@link #ofObject} finds them. A value that differs
+     * between two instances comes from their folders, and is left out.
+     *
+     * @param instances opens an instance in a new folder, passes it on, and closes it
+     */
+    public static SortedMap<String, Long> argumentsOfDatabase(
+            Class<?> type, Object factory, Consumer<Consumer<Object>> instances) {
+        DeterminismCheck check = new DeterminismCheck(Scope.CHECKED_WITHOUT_LIBRARIES);
+        check.reachClass(type, factory);
+        List<CapturedValues> found = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            instances.accept(machine -> found.add(check.argumentsOf(machine)));
+        }
+        found.getFirst().retainEqual(found.getLast());
+        return found.getFirst().hashes();
     }
 
     /** The hashes need their own walk, because they must not depend on the version of any library. */
