@@ -148,7 +148,7 @@ public enum CoreStatus implements Status {
     TIME_NOT_REACHED(51),
     /**
      * The handler was not run, because it has hung or exhausted the heap or the stack before, perhaps in this very request.
-     * The result names the handler. The service's next version lifts this circuit breaker, and so can the group's authority.
+     * An exception of a {@link DatabaseStateMachine} at every replica counts too. The result names the handler. The service's next version lifts this circuit breaker, and so can the group's authority.
      */
     CIRCUIT_BREAKER_OPEN(52);
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.apiguardian.api.API;
 
 /**
@@ -17,15 +18,15 @@ import org.apiguardian.api.API;
  *
  * <p><b>Parts.</b> A snapshot consists of numbered parts. Part 0 is written at every checkpoint, and a small state needs
  * no other. A large state is divided into many parts, such as ranges of keys. A checkpoint then writes only those that
- * were reported to {@link Context#changed}. Each part that is not empty takes about 400 bytes of heap.
+ * were reported to {@link Context#changed}, and checks others. Each part that is not empty takes about 500 bytes of heap.
  *
  * <p><b>Determinism.</b> The rules of {@link StateMachine} apply. The determinism check allows files and JDBC in this
  * class, and does not look into libraries. It cannot see a query's order or a clock within SQL, so give each query a total
  * order.
  *
- * <p><b>Failures.</b> Throw an {@link java.io.IOError} if the storage fails, for example on a full disk. The replica then
- * stops, and signs no answer. Any other exception becomes the answer, as for a {@code StateMachine}, and so must occur on
- * all replicas alike. Never throw an {@code IOError} because of a command's contents, or that command stops every replica.
+ * <p><b>Failures.</b> An exception may be the fault of one host, such as a full disk, so it never becomes an answer. The replica
+ * stops, and runs the command again after its restart. If the command then fails at every replica, a circuit breaker lets it fail
+ * with {@link CoreStatus#CIRCUIT_BREAKER_OPEN}. That costs an outage, so answer an invalid command with a refusal instead.
  *
  * <p><b>Thread safety.</b> A replica calls its instance from one thread at a time. Only a {@linkplain Snapshot#isFixed
  * fixed snapshot} is written concurrently.
@@ -55,7 +56,7 @@ public interface DatabaseStateMachine {
      * {@link Snapshot#write}.
      *
      * @return the snapshot, which the library closes
-     * @throws Exception if it fails. Replicas cannot compact their logs meanwhile
+     * @throws Exception if it fails, as for {@link Snapshot#write}
      */
     Snapshot snapshot() throws Exception;
 
@@ -70,7 +71,9 @@ public interface DatabaseStateMachine {
     void restore(int part, InputStream in) throws Exception;
 
     /**
-     * Announces the active version, as {@link StateMachine#setVersion} does. After a change, all parts are written again.
+     * Announces the active version, before any other call under that version. Change the schema here. A new instance gets this
+     * call while it is empty, before {@link #restore}, and a version may be skipped. After a change, all parts are written again.
+     * If this method throws, the replica stops.
      *
      * @param version the active version, within the range declared by {@link Mount#withVersions}
      */
@@ -85,7 +88,8 @@ public interface DatabaseStateMachine {
 
     /**
      * Creates a state machine. It runs once for each start of a replica, and again when a replica replaces its state with
-     * that of its peers. The previous instance of that replica is closed first.
+     * that of its peers, undoes a batch, or takes part in an erasure. The previous instance of that replica is closed first.
+     * Before its start, a replica on the network also opens two empty instances, whose values it compares with those of its peers.
      *
      * @param <M> the class of the state machine
      */
@@ -108,7 +112,7 @@ public interface DatabaseStateMachine {
         /**
          * Returns the id of the replica, for logs and metrics. No reply and no snapshot may depend on it.
          *
-         * @return the id, or -1 outside a replica, as in a recovery or an audit
+         * @return the id, or -1 outside a replica, as in a recovery, an audit or the comparison of arguments
          */
         int replicaId();
 
@@ -120,8 +124,9 @@ public interface DatabaseStateMachine {
         Path folder();
 
         /**
-         * Reports that the running command changes a part, so that the next checkpoint writes it. A change that is not
-         * reported is lost at the next start. Part 0 needs no report.
+         * Reports that the running command changes a part, so that the next checkpoint writes it. Part 0 needs no report.
+         * After a command that takes effect without any report, the next checkpoint reads all parts, and logs those that have
+         * changed. To avoid that cost for a command that changes no other part, report part 0.
          *
          * @param part the number of the part, which may be any {@code int}
          */
@@ -135,11 +140,23 @@ public interface DatabaseStateMachine {
         /**
          * Writes all the contents of one part. Equal states must give identical bytes.
          *
-         * @param part 0, or a part that was once reported to {@link Context#changed}
+         * @param part 0, one of {@link #allParts}, or a part that was once reported to {@link Context#changed}
          * @param out a buffered stream, which takes any number of bytes
-         * @throws Exception if it fails. Replicas cannot compact their logs meanwhile
+         * @throws Exception if it fails. The replica stops. If it fails again after the restart, the replica continues, and
+         *     cannot compact its log meanwhile
          */
         void write(int part, OutputStream out) throws Exception;
+
+        /**
+         * Returns the numbers of all parts that may have contents. The library checks these for unreported changes. Without
+         * this method it knows only the parts that had contents when they were last reported, and a change of any other is lost
+         * unless it is reported. The library reads the stream before the next command, also for a fixed snapshot.
+         *
+         * @return the numbers in any order, which must be equal for equal states; none by default
+         */
+        default IntStream allParts() {
+            return IntStream.empty();
+        }
 
         /**
          * Returns whether later commands leave this snapshot unchanged, as with a snapshot of RocksDB. Another thread then

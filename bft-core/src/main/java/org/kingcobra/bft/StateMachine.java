@@ -90,7 +90,8 @@ public interface StateMachine {
     /**
      * Tells the state machine which version of its behavior is active during a rolling upgrade. A replica calls this
      * method before it calls any other method under that version. Store the value in a field and change nothing else,
-     * because replicas make this call at different moments. The default implementation does nothing.
+     * because replicas make this call at different moments. If it throws, the replica stops. The default
+     * implementation does nothing.
      *
      * @param version the active version, within the range declared by {@link Mount#withVersions}
      */

@@ -14,6 +14,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.execution.machine.DatabaseState;
 import org.kingcobra.bft.internal.execution.machine.HostedMachine;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.Journal;
@@ -101,10 +102,12 @@ public record StateMachineWorkload(String name, Mount mount, PayloadGenerator ge
             this.machine = HostedMachine.of(mount, space).orElseThrow();
             this.watcher = watcher;
             this.plain = Model.of(machine::apply, thrown::put);
+            machine.reportBugsTo(bug -> broken.add(new Broken(SERVICE_NEVER_THROWS, String.valueOf(bug.getMessage()))));
             space.enter(mount.newestVersion(), space.seal());
         }
 
         private ByteString readState() {
+            space.collections(DatabaseState.class).forEach(DatabaseState::checkAll);
             return ByteString.copyFrom(space.collections(ReplicatedCollection.class).stream()
                     .flatMap(collection -> collection.pages().stream())
                     .map(Page::bytes)

@@ -183,14 +183,14 @@ final class RecoveryBugs {
                         "each circuit breaker covers one client, which is too wide for a gateway and too narrow for a bad stored value",
                         new Edit(
                                 "org.kingcobra.bft.internal.execution.RequestTracker",
-                                "breakers.escalated(run)",
+                                "breakers.escalated(run, isDatabase)",
                                 "run.forAllRequests()")),
                 bug(
                         "breaker-never-covers-everybody",
                         "a handler that hangs for all clients costs a restart for each of them",
                         new Edit(
                                 "org.kingcobra.bft.internal.execution.breaker.OpenBreakers",
-                                "earlier.size() + 1 >= BREAKERS_OF_HANDLER_MAX",
+                                "earlier.size() + 1 >= breakersMax",
                                 "false")));
     }
 }

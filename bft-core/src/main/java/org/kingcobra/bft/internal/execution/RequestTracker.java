@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.kingcobra.bft.CoreStatus;
@@ -14,6 +15,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.breaker.OpenBreakers;
+import org.kingcobra.bft.internal.execution.machine.MachineFailure;
 import org.kingcobra.bft.internal.storage.state.WriteChecksum;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
@@ -29,6 +31,7 @@ final class RequestTracker {
 
     private final WriteChecksum writes;
     private final OpenBreakers breakers;
+    private final Predicate<String> isDatabase;
     private final Map<String, Long> checksums = new LinkedHashMap<>();
     private HandlerObserver observer = HandlerObserver.NONE;
     private String request = LIBRARY;
@@ -47,9 +50,12 @@ final class RequestTracker {
     /** The breaker that would keep the running code from running. */
     private Optional<Breaker> running = Optional.empty();
 
-    private Optional<Breaker> overflowed = Optional.empty();
+    /** The first run that has ended its batch, with an overflow or a failure of a database. */
+    private Optional<Breaker> aborted = Optional.empty();
 
-    RequestTracker(WriteChecksum writes, OpenBreakers breakers) {
+    /** @param isDatabase whether the service of a name is a database machine */
+    RequestTracker(WriteChecksum writes, OpenBreakers breakers, Predicate<String> isDatabase) {
+        this.isDatabase = isDatabase;
         this.writes = writes;
         this.breakers = breakers;
     }
@@ -93,19 +99,34 @@ final class RequestTracker {
     void failedLocally(Error error) {
         if (error instanceof OutOfMemoryError) {
             observer.exhaustedHeap();
-        } else if (error instanceof StackOverflowError && overflowed.isEmpty()) {
-            overflowed = running;
+        } else if ((error instanceof StackOverflowError || isFailedRequest(error)) && aborted.isEmpty()) {
+            aborted = running;
         }
     }
 
     /** The error with which a batch ends after an overflow. It names the handler, if a breaker can cover the code that has failed. */
     StackOverflowError blame(StackOverflowError error) {
         leave();
-        return overflowed.isPresent() ? new HandlerOverflowError(overflowed.get(), error) : error;
+        return aborted.isPresent() ? new HandlerOverflowError(aborted.get(), error) : error;
     }
 
-    /** Declines the running query or guard if it has overflowed the stack outside a batch. It has changed nothing, so the state is intact. */
+    /** As for an overflow, for the failure of a database. */
+    MachineFailure blame(MachineFailure failure) {
+        return aborted.map(failure::votingFor).orElse(failure);
+    }
+
+    private static boolean isFailedRequest(Throwable thrown) {
+        return thrown instanceof MachineFailure failure && failure.call() == MachineFailure.Call.REQUEST;
+    }
+
+    /**
+     * Declines the running query or guard if it has overflowed the stack outside a batch, or if its database has failed there. It has
+     * changed nothing, so the state is intact. All queries of a database share one handler, so its later ones still run.
+     */
     boolean declinesAfter(Throwable thrown) {
+        if (batch == 0 && isFailedRequest(thrown)) {
+            return true;
+        }
         Optional<Breaker> query = running.filter(run -> batch == 0 && ServiceFailure.isStackOverflow(thrown));
         query.ifPresent(run -> {
             leave();
@@ -171,7 +192,7 @@ final class RequestTracker {
         } else if (batch == 0 && isDeclined(run)) {
             throw new RefusedException(CoreStatus.CIRCUIT_BREAKER_OPEN, CoreReason.QUERY_DECLINED.with());
         }
-        Breaker next = batch == 0 ? run : breakers.escalated(run);
+        Breaker next = batch == 0 ? run : breakers.escalated(run, isDatabase);
         enter(service.equals(CoreState.NAME) ? Optional.empty() : Optional.of(next), description);
     }
 

@@ -10,11 +10,12 @@ import java.util.concurrent.ExecutionException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.HandlerOverflowError;
+import org.kingcobra.bft.internal.execution.machine.MachineFailure;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.status.Breaker;
 
 /**
- * Restores a stored group although its last batches contain a handler that hangs, or exhausts the heap or the stack.
+ * Restores a stored group although its last batches contain a handler that hangs, exhausts the heap or the stack, or fails in a database.
  *
  * <p>A group may be lost before it has agreed on a circuit breaker. No replica has answered that batch then, so the state ends
  * before it. The handler's thread is abandoned, and runs until the process ends.
@@ -72,6 +73,11 @@ public final class LimitedReplay implements HandlerWatchdog.Owner {
                 result.complete(stored.restore(mounts, lastBatch, watchdog));
             } catch (HandlerOverflowError overflow) {
                 giveUp(overflow.run(), "has overflowed the stack");
+            } catch (MachineFailure failure) {
+                failure.run()
+                        .ifPresentOrElse(
+                                run -> giveUp(run, "has thrown " + failure.getCause()),
+                                () -> result.completeExceptionally(failure));
             } catch (Throwable thrown) {
                 result.completeExceptionally(thrown);
             }

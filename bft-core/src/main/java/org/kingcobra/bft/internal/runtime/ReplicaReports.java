@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.GroupState;
-import org.kingcobra.bft.internal.execution.HandlerOverflowError;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.node.replica.ClockSchedule.StateTime;
@@ -60,13 +60,8 @@ record ReplicaReports(ReplicaMonitor monitor, PeerFaultLog peerLog, ProtocolLog 
     }
 
     @Override
-    public void overflowed(HandlerOverflowError error) {
-        LOG.warn(
-                "replica {} undoes a batch, because {}. See {}",
-                monitor.replica(),
-                error.getMessage(),
-                BREAKER_PAGE,
-                error.getCause());
+    public void aborted(@Nullable String reason, @Nullable Throwable cause) {
+        LOG.warn("replica {} undoes a batch, because {}. See {}", monitor.replica(), reason, BREAKER_PAGE, cause);
     }
 
     @Override

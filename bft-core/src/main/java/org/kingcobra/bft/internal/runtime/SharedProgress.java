@@ -9,6 +9,7 @@ import org.kingcobra.bft.status.Breaker;
 public final class SharedProgress {
     private final AtomicLong begun = new AtomicLong();
     private final AtomicLong flushed = new AtomicLong();
+    private final AtomicLong loggedAtStart = new AtomicLong();
 
     private final Map<Integer, HandlerWatchdog> watchdogs = new ConcurrentHashMap<>();
 
@@ -20,6 +21,16 @@ public final class SharedProgress {
     /** All replicas give a handler up together, because the application may end the process as soon as the first has stopped. */
     void giveUp(Breaker run, String symptom) {
         watchdogs.values().forEach(watchdog -> watchdog.giveUpIfRunning(run, symptom));
+    }
+
+    /** Notes the last batch in the log of a replica that starts. */
+    void startsAfter(long sequence) {
+        loggedAtStart.accumulateAndGet(sequence, Math::max);
+    }
+
+    /** The last batch that any replica has found in its log. A lagging replica has had its restart for that batch too. */
+    long loggedAtStart() {
+        return loggedAtStart.get();
     }
 
     /** Notes that a replica executes the batches up to this one. Returns whether it is the first to do so. */

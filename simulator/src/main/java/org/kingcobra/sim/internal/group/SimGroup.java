@@ -21,6 +21,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.ExecutorOptions;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.execution.machine.MachineFailure;
 import org.kingcobra.bft.internal.execution.machine.MachineHost;
 import org.kingcobra.bft.internal.node.replica.StaleExecutionException;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -222,7 +223,7 @@ final class SimGroup {
             }
         } catch (BrokenInvariantError bug) {
             stop(replicaId, replica, String.valueOf(bug.getMessage()));
-        } catch (RuntimeException | AssertionError | StackOverflowError bug) {
+        } catch (RuntimeException | AssertionError | StackOverflowError | MachineFailure bug) {
             if (Throwables.getRootCause(bug) instanceof IncompatibleServicesException incompatible) {
                 stopIncompatible(replicaId, replica, incompatible);
             } else {

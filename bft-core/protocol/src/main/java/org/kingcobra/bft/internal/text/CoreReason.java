@@ -158,10 +158,10 @@ public enum CoreReason implements Reason {
     REPLY_TOO_OLD("the reply is too old: it must be from one of the last {0} batches"),
     REPLY_AFTER_BREAKER("batch {0} closely follows a circuit breaker, of which a correct replica may have heard late"),
     BREAKER_OPEN(
-            "the handler {0} of the service {1} has hung or exhausted the heap or the stack in batch {2}, so the group does not run it"
+            "the handler {0} of the service {1} has hung, exhausted the heap or the stack, or failed in its database in batch {2}, so the group does not run it"
                     + " for this request. Ask the group's administrators to fix the service, or to lift the circuit breaker"),
     QUERY_DECLINED(
-            "this query has hung or overflowed the stack on this replica, which now runs it only if it is ordered"),
+            "this query has hung, overflowed the stack or failed in its database on this replica, which now runs it only if it is ordered"),
     REPLY_IS_CORRECT("the replica has signed the correct results of batch {0}"),
     ACCUSED_HAS_LEFT("the key has left the group"),
     ALREADY_CONVICTED("the key is convicted already"),

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution.breaker;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
@@ -26,6 +27,9 @@ public final class OpenBreakers {
 
     /** The last of these covers all clients. */
     private static final int BREAKERS_OF_HANDLER_MAX = 3;
+
+    /** A database machine has one handler, so its breaker for all clients closes the whole service. A few clients must not cause that. */
+    private static final int BREAKERS_OF_DATABASE_MAX = 64;
 
     /** @param version that of the service when the breaker opened */
     private record Entry(Breaker breaker, int version) {}
@@ -83,17 +87,20 @@ public final class OpenBreakers {
     /**
      * The breaker to open if this run does not end. A handler's first covers that request, because all callers of a gateway are one
      * client. A client's second covers that client. The handler's third covers everybody, because the cause may be a stored value.
+     *
+     * @param isDatabase whether the service of a name is a database machine, which gets more breakers before the one for everybody
      */
-    public Breaker escalated(Breaker run) {
+    public Breaker escalated(Breaker run, Predicate<String> isDatabase) {
         if (entries.isEmpty()) {
             return run;
         }
+        int breakersMax = isDatabase.test(run.service()) ? BREAKERS_OF_DATABASE_MAX : BREAKERS_OF_HANDLER_MAX;
         String handler = keyOf(run.forAllClients());
         List<Breaker> earlier = entries.view().subMap(handler, handler + Character.MAX_VALUE).values().stream()
-                .limit(BREAKERS_OF_HANDLER_MAX)
+                .limit(breakersMax)
                 .map(Entry::breaker)
                 .toList();
-        if (earlier.size() + 1 >= BREAKERS_OF_HANDLER_MAX) {
+        if (earlier.size() + 1 >= breakersMax) {
             return run.forAllClients();
         }
         return earlier.stream().anyMatch(each -> each.client().equals(run.client())) ? run.forAllRequests() : run;

@@ -1,9 +1,12 @@
 package org.kingcobra.bft.internal.execution.determinism;
 
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.MapMaker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.determinism.CheckedCode;
 import org.kingcobra.bft.internal.determinism.Declarations;
@@ -55,7 +58,13 @@ public final class CheckedMounts {
     }
 
     private static Mount checked(Mount mount, boolean isAlone) {
-        return new CheckedFactory(mount, codeOf(mount).id(), passed(mount).argumentsAndDefaults(), isAlone).mount();
+        SortedMap<String, Long> arguments = new TreeMap<>(passed(mount).argumentsAndDefaults());
+        Mount original = CheckedFactory.of(mount).map(CheckedFactory::original).orElse(mount);
+        if (isAlone && original.factory() instanceof Mount.DatabaseFactory database) {
+            arguments.putAll(DatabaseArguments.of(original, database));
+        }
+        return new CheckedFactory(mount, codeOf(mount).id(), ImmutableSortedMap.copyOfSorted(arguments), isAlone)
+                .mount();
     }
 
     /** Checks a service as {@link #beforeStart} does, and returns its code. A standard service has no application code. */

@@ -1,14 +1,17 @@
 package org.kingcobra.bft.internal.execution.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
-import java.io.IOError;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.kingcobra.bft.DatabaseStateMachine;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.machine.MachineFailure.Call;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /** Hosts a {@link DatabaseStateMachine}, and owns its folder. Its state is one {@link DatabaseState}. */
@@ -43,9 +46,9 @@ public final class DatabaseMachine extends HostedMachine<DatabaseStateMachine> {
             Path own = host().newFolder();
             folder = Optional.of(own);
             opened = factory.machines().open(new OwnContext(host().replicaId(), own, state));
-        } catch (Exception | IOError e) {
+        } catch (Throwable thrown) {
             deleteFolder();
-            throw new MachineFailure("the state machine cannot be opened", e);
+            throw Call.OPEN.failure(thrown);
         }
         if (opened.getClass() != factory.type()) {
             release(opened);
@@ -65,25 +68,24 @@ public final class DatabaseMachine extends HostedMachine<DatabaseStateMachine> {
 
     @Override
     Reply execute(DatabaseStateMachine opened, Ordered command) {
-        state.changed(0);
-        return answer(() -> opened.apply(command));
+        return state.runCommand(() -> answer(() -> opened.apply(command)));
     }
 
+    /** A {@link RefusedException} is a query's way to refuse, and no failure. */
     @Override
     public Reply read(ByteString query) {
-        return answer(() -> machine().read(query));
+        DatabaseStateMachine opened = machine();
+        return answer(() -> {
+            try {
+                return opened.read(query);
+            } catch (RefusedException refusal) {
+                return refusal.reply();
+            }
+        });
     }
 
     private static Reply answer(Supplier<Reply> call) {
-        try {
-            return call.get();
-        } catch (IOError e) {
-            throw storageFailure(e);
-        }
-    }
-
-    static MachineFailure storageFailure(IOError error) {
-        return new MachineFailure("the storage of the state machine has failed", error);
+        return Call.REQUEST.run(() -> requireNonNull(call.get(), "expected a reply"));
     }
 
     @Override
@@ -93,6 +95,7 @@ public final class DatabaseMachine extends HostedMachine<DatabaseStateMachine> {
 
     @Override
     void save() {
+        state.checkAll();
         var _ = state.pages();
     }
 

@@ -3,13 +3,14 @@ package org.kingcobra.bft.internal.execution.machine;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.protobuf.ByteString;
-import java.io.IOError;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.machine.MachineFailure.Call;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.model.Limits;
 
@@ -23,7 +24,12 @@ public abstract sealed class HostedMachine<M> permits PlainMachine, DatabaseMach
     private final StateSpace space;
     private MachineHost host = MachineHost.outsideReplica();
     private @Nullable M machine;
+    private Consumer<RuntimeException> bugs = _ -> {};
     private int version;
+
+    /** A change of the version may be half done, so no call may follow. */
+    private @Nullable MachineFailure failedVersion;
+
     private boolean isParked;
     private boolean isClosed;
 
@@ -62,6 +68,15 @@ public abstract sealed class HostedMachine<M> permits PlainMachine, DatabaseMach
         host = own;
     }
 
+    /** Sets the receiver of the machine's bugs that the library has repaired, such as an unreported change. */
+    public final void reportBugsTo(Consumer<RuntimeException> receiver) {
+        bugs = receiver;
+    }
+
+    final void report(RuntimeException bug) {
+        bugs.accept(bug);
+    }
+
     final MachineHost host() {
         return host;
     }
@@ -76,14 +91,9 @@ public abstract sealed class HostedMachine<M> permits PlainMachine, DatabaseMach
      *
      * @throws MachineFailure if the factory fails
      */
-    @SuppressWarnings("IllegalCatch") // Factories of users may throw anything.
     public final M open() {
         checkState(!isClosed, "the state machine is closed, because its replica has stopped");
-        try {
-            return implementation();
-        } catch (RuntimeException | IOError e) {
-            throw new MachineFailure("the state machine cannot be opened", e);
-        }
+        return Call.OPEN.run(this::implementation);
     }
 
     /** As {@link #open}, but passes on what the factory of a {@code StateMachine} throws. */
@@ -94,7 +104,7 @@ public abstract sealed class HostedMachine<M> permits PlainMachine, DatabaseMach
             machine = opened;
             if (isParked) {
                 isParked = false;
-                setVersion(opened, version);
+                announceVersion(opened);
                 load(opened);
             }
             return opened;
@@ -107,9 +117,23 @@ public abstract sealed class HostedMachine<M> permits PlainMachine, DatabaseMach
         M opened = machine == null ? open() : machine;
         if (version != space.version()) {
             version = space.version();
-            setVersion(opened, version);
+            announceVersion(opened);
+        }
+        if (failedVersion != null) {
+            throw failedVersion;
         }
         return opened;
+    }
+
+    /** Any call may be the first of a version, even a fast read of one replica. So a failure here can be the answer to none. */
+    @SuppressWarnings("IllegalCatch") // State machines of users may throw anything.
+    private void announceVersion(M opened) {
+        try {
+            setVersion(opened, version);
+        } catch (Throwable thrown) {
+            failedVersion = new MachineFailure(Call.SET_VERSION, thrown);
+            throw failedVersion;
+        }
     }
 
     /** Answers a query. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,8 @@ public final class MachineHost {
     private final Map<String, HostedMachine<?>> open = new ConcurrentHashMap<>();
     private final Map<Path, Thread> exitHooks = new ConcurrentHashMap<>();
 
+    private volatile LongSupplier lastRetried = () -> -1;
+
     private MachineHost(int replicaId, Optional<Path> parent, boolean hasThreads) {
         this.replicaId = replicaId;
         this.parent = parent;
@@ -50,6 +53,22 @@ public final class MachineHost {
     /** For a recovery, an audit or a test. */
     static MachineHost outsideReplica() {
         return withoutThreads(NO_REPLICA);
+    }
+
+    /**
+     * Sets the last batch that gets no further restart if a database fails in it. That is the last one that was logged before this
+     * start. A replica without a log would lose its state in a restart, so it names the highest possible batch.
+     */
+    public void hasRetriedUpTo(LongSupplier batch) {
+        lastRetried = batch;
+    }
+
+    /**
+     * Whether a failure of a database in this batch stops the replica at once. A full disk is the likeliest cause, and it may be
+     * shared by all replicas of a process. So only a failure that outlasts a restart counts as the fault of a request or a snapshot.
+     */
+    public boolean stopsAtFailureIn(long batch) {
+        return batch > lastRetried.getAsLong();
     }
 
     int replicaId() {
@@ -98,7 +117,7 @@ public final class MachineHost {
     static void release(String what, AutoCloseable step) {
         try {
             step.close();
-        } catch (Exception | IOError e) {
+        } catch (Exception | IOError | MachineFailure e) {
             LOG.warn("cannot release {}", what, e);
         }
     }

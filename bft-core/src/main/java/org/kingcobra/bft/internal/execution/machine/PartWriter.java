@@ -55,6 +55,7 @@ final class PartWriter {
     /** The part that is being written. Only the writing thread uses it. */
     private int part;
 
+    private boolean hasEmitted;
     private volatile boolean hasMore;
 
     private volatile boolean isCancelled;
@@ -95,6 +96,7 @@ final class PartWriter {
     private void emit(Page page) {
         var _ = page.digest();
         if (thread == null) {
+            hasEmitted = true;
             receiver.accept(page, part);
             return;
         }
@@ -114,10 +116,13 @@ final class PartWriter {
         }
     }
 
-    /** Takes the pages that its thread has queued, or else writes one part. Returns whether all pages are received. */
+    /** Takes the pages that its thread has queued, or else writes one part that is not empty. Returns whether all pages are received. */
     boolean step() {
-        if (thread == null && hasMore) {
-            writePart();
+        if (thread == null) {
+            hasEmitted = false;
+            while (hasMore && !hasEmitted) {
+                writePart();
+            }
         }
         boolean hasEnded = !hasMore;
         for (int left = queue.size(); left > 0; left--) {

@@ -38,7 +38,7 @@ import org.kingcobra.bft.status.Breaker;
  *
  * <ol>
  *   <li>The shell gives a handler up. {@link #trip} stores a vote, and the process ends. After an {@linkplain #onOverflow
- *       overflow}, only the state is rebuilt.
+ *       overflow} or the repeated failure of a database, only the state is rebuilt.
  *   <li>After its restart, the replica sends its signed vote in each status period, and does not execute that batch.
  *   <li>It continues when it has a {@link Ruling}, or when f+1 voters have finished the batch, so that no unanimous vote can form.
  *   <li>It passes each ruling on to the peers whose stable checkpoint does not cover it.
@@ -169,15 +169,23 @@ public final class BreakerVoting {
 
     /** On an overflow in the running batch: vote, or else use a deep stack next time. Returns false if neither is possible. */
     boolean onOverflow(Breaker run) {
-        if (running.isPresent()) {
-            trip(run);
+        if (voteIfUnanswered(run)) {
+            return true;
         } else if (needsDeepStack) {
             return false;
-        } else {
-            storeUnlimited(run.batch());
+        }
+        storeUnlimited(run.batch());
+        return true;
+    }
+
+    /** On a handler that has ended the running batch: vote, unless this replica must answer that batch. Returns whether it has voted. */
+    boolean voteIfUnanswered(Breaker run) {
+        boolean mayVote = running.isPresent();
+        if (mayVote) {
+            trip(run);
         }
         running = Optional.empty();
-        return true;
+        return mayVote;
     }
 
     /** Whether a write has failed. The replica must then answer and execute nothing until {@link #retryStore} succeeds. */

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.node.replica;
 
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.GroupState;
-import org.kingcobra.bft.internal.execution.HandlerOverflowError;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
@@ -33,8 +33,8 @@ public interface ReplicaListener {
     /** Another replica appears to be faulty, but this replica has no proof. */
     void suspect(int replica, String reason);
 
-    /** A batch has ended with this error, and gets no answer now. */
-    default void overflowed(HandlerOverflowError error) {}
+    /** A handler has ended a batch, which gets no answer now. The reason is a clause that can follow "because". */
+    default void aborted(@Nullable String reason, @Nullable Throwable cause) {}
 
     /** A warning for the operator's log. The text is a predicate that follows the replica's name. */
     default void warn(String text) {}

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.ContiguousSet;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.internal.execution.machine.MachineFailure.Call;
 import org.kingcobra.bft.internal.storage.state.FrozenState;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.Page;
@@ -40,6 +45,7 @@ class DatabaseStateTest {
     private final Drawers.Probe probe = new Drawers.Probe();
     private final List<Page> stored = new ArrayList<>();
     private final List<Page> lost = new ArrayList<>();
+    private final List<String> bugs = new ArrayList<>();
     private final Path folder;
     private final MachineHost host;
     private final Instance first;
@@ -57,6 +63,8 @@ class DatabaseStateTest {
 
         Instance() {
             service.hostIn(host);
+            service.reportBugsTo(
+                    bug -> bugs.add(String.valueOf(bug.getMessage()).replaceFirst(" has changed without.*", "")));
             space.enter(1, space.seal());
             space.journal().keepPagesIn(DatabaseStateTest.this::store);
         }
@@ -214,6 +222,70 @@ class DatabaseStateTest {
         first.space.enter(2, List.of("parts"));
 
         assertEquals(List.of(0, 1, 2), partsOfNextSnapshot(first));
+    }
+
+    @Test
+    void aCommandThatReportsNothingHasAllPartsCheckedAndNamed() throws MalformedStateException {
+        first.apply("1=a", "7=100");
+        first.state.pages();
+        probe.unreportedPart = 7;
+        first.apply("7=0");
+
+        assertEquals("0", restored(first.state.pages()).read(7));
+        assertEquals(List.of("part 7"), bugs);
+    }
+
+    @Test
+    void aCheckpointOfASmallStateFindsTheForgottenOneOfTwoParts() throws MalformedStateException {
+        first.apply("1=a", "7=100");
+        first.state.pages();
+        probe.unreportedPart = 7;
+        probe.alsoReported = 1;
+        first.apply("7=");
+
+        first.state.checkSample(32);
+
+        assertEquals("", restored(first.state.pages()).read(7));
+        assertEquals(List.of("part 7"), bugs);
+    }
+
+    @Test
+    void aDeclaredPartIsCheckedAlthoughItWasNeverReported() throws MalformedStateException {
+        probe.declaredParts = 8;
+        first.state.pages();
+        probe.unreportedPart = 7;
+        first.apply("7=new");
+
+        assertEquals("new", restored(first.state.pages()).read(7));
+        assertEquals(List.of("part 7"), bugs);
+    }
+
+    @Test
+    void theSamplesOfALargeStateAreSmallAndReachEveryPart() {
+        SortedSet<Integer> all = ContiguousSet.closedOpen(0, 1_000);
+        Set<Integer> reached = new TreeSet<>();
+        for (long checkpoint = 1; checkpoint <= 100; checkpoint++) {
+            PartChanges changes = new PartChanges();
+            changes.checkSample(checkpoint * 1_000);
+            Set<Integer> sample = changes.choose(all, 150 << 20);
+            assertEquals(100, sample.size());
+            reached.addAll(sample);
+        }
+        assertEquals(all, reached);
+    }
+
+    @Test
+    void noCallFollowsAFailedMigration() {
+        first.apply("1=a");
+        first.space.enter(2, List.of("parts"));
+        probe.failingMigrations.add(0);
+        assertEquals(
+                Call.SET_VERSION,
+                assertThrows(MachineFailure.class, () -> first.read(1)).call());
+        probe.failingMigrations.clear();
+
+        assertThrows(MachineFailure.class, () -> first.apply("1=b"));
+        assertThrows(MachineFailure.class, first.state::pages);
     }
 
     @Test

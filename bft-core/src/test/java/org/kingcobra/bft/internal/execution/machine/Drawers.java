@@ -8,8 +8,10 @@ import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLDataException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.DatabaseStateMachine;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -25,11 +28,23 @@ import org.kingcobra.bft.Reply;
 
 /** A database machine with one text for each part. The command {@code PART=TEXT} sets it, and the query {@code PART} reads it. */
 public final class Drawers implements DatabaseStateMachine {
+    /** A command with this text throws, after it has changed its part. */
+    public static final String TOO_LONG = "a very long name";
+
+    /** A snapshot with this text throws. */
+    public static final String UNWRITABLE = "unwritable";
+
     /** The actions of all instances, and the faults that they have. */
     public static final class Probe {
         public final Map<Integer, Path> openFolders = new ConcurrentHashMap<>();
         public final List<Integer> starts = new CopyOnWriteArrayList<>();
         public final Set<Integer> failingReplicas = ConcurrentHashMap.newKeySet();
+        public final Set<Integer> failingCommands = ConcurrentHashMap.newKeySet();
+        public final Set<Integer> failingReads = ConcurrentHashMap.newKeySet();
+        public final Set<Integer> failingMigrations = ConcurrentHashMap.newKeySet();
+        public volatile int unreportedPart = -1;
+        public volatile int alsoReported = -1;
+        public volatile int declaredParts;
         final List<Integer> writtenParts = new CopyOnWriteArrayList<>();
         final AtomicInteger openSnapshots = new AtomicInteger();
         final AtomicInteger failingWrites = new AtomicInteger();
@@ -68,15 +83,38 @@ public final class Drawers implements DatabaseStateMachine {
         if (probe.failingReplicas.contains(context.replicaId())) {
             throw new IOError(new IOException("no space left"));
         }
+        failIfAmong(probe.failingCommands);
         String[] words = command.payload().toStringUtf8().split("=", 2);
         int part = Integer.parseInt(words[0]);
-        context.changed(part);
+        if (part != probe.unreportedPart) {
+            context.changed(part);
+        }
+        if (probe.alsoReported >= 0) {
+            context.changed(probe.alsoReported);
+        }
         texts.put(part, words[1]);
+        if (words[1].equals(TOO_LONG)) {
+            throw new IllegalStateException(new SQLDataException("value too long"));
+        }
         return Reply.done("stored");
     }
 
     @Override
+    public void setVersion(int version) {
+        if (version > 1) {
+            failIfAmong(probe.failingMigrations);
+        }
+    }
+
+    private void failIfAmong(Set<Integer> replicas) {
+        if (replicas.contains(context.replicaId())) {
+            throw new UncheckedIOException(new IOException("no space left"));
+        }
+    }
+
+    @Override
     public Reply read(ByteString query) {
+        failIfAmong(probe.failingReads);
         return Reply.done(texts.getOrDefault(Integer.parseInt(query.toStringUtf8()), ""));
     }
 
@@ -88,15 +126,21 @@ public final class Drawers implements DatabaseStateMachine {
             @Override
             public void write(int part, OutputStream out) throws IOException, InterruptedException {
                 probe.mayWrite.await();
-                if (probe.failingWrites.getAndDecrement() > 0) {
+                if (probe.failingWrites.getAndDecrement() > 0 || UNWRITABLE.equals(view.get(part))) {
                     throw new IOException("cannot read the table");
                 }
-                probe.writtenParts.add(part);
-                out.write(view.getOrDefault(part, "").getBytes(UTF_8));
-                byte[] zeros = new byte[1 << 12];
-                for (long left = probe.paddingBytes; left > 0; left -= zeros.length) {
-                    out.write(zeros);
+                if (probe.declaredParts == 0 || view.containsKey(part)) {
+                    probe.writtenParts.add(part);
                 }
+                out.write(view.getOrDefault(part, "").getBytes(UTF_8));
+                for (long left = probe.paddingBytes; left > 0; left -= 1 << 12) {
+                    out.write(new byte[1 << 12]);
+                }
+            }
+
+            @Override
+            public IntStream allParts() {
+                return IntStream.range(0, probe.declaredParts);
             }
 
             @Override

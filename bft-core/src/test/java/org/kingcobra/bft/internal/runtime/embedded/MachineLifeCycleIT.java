@@ -202,7 +202,7 @@ class MachineLifeCycleIT {
             assertInstanceOf(Proven.Answered.class, verdict);
             Awaitility.await().atMost(LoopbackGroup.WAIT).until(stop::isDone);
             assertTrue(
-                    stop.join().reason().contains("storage of the state machine has failed"),
+                    stop.join().reason().contains("the state machine has failed in a request"),
                     stop.join().reason());
             assertEquals(List.of(), client.faults());
 
