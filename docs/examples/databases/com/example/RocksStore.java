@@ -1,19 +1,17 @@
 package com.example;
 
+import com.google.common.primitives.*;
 import com.google.protobuf.ByteString;
 import java.io.*;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import org.kingcobra.bft.DatabaseStateMachine;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.*;
 import org.kingcobra.bft.model.Digest;
 import org.rocksdb.*;
 
 /** A key-value store on RocksDB. {@code key=value} writes a value. {@code key} reads it, as a command or a query. */
 public final class RocksStore implements DatabaseStateMachine {
     private static final int PARTS = 1 << 14;
-
+    private final boolean[] isUsed = new boolean[PARTS];
     private final Options options = new Options().setCreateIfMissing(true).setAvoidFlushDuringShutdown(true);
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true); // the library has the log
     private final Context context;
@@ -27,35 +25,32 @@ public final class RocksStore implements DatabaseStateMachine {
     /** A stored key begins with the number of its part, so each part is one range of keys. */
     private static byte[] stored(ByteString key) {
         int part = Math.floorMod(Digest.of(key).prefix(), PARTS);
-        return ByteBuffer.allocate(4 + key.size())
-                .putInt(part)
-                .put(key.toByteArray())
-                .array();
+        return Bytes.concat(Ints.toByteArray(part), key.toByteArray());
     }
 
     private static int partOf(byte[] stored) {
-        return ByteBuffer.wrap(stored).getInt();
+        return Ints.fromByteArray(stored);
     }
 
     @Override
     public Reply apply(Ordered command) {
-        byte[] bytes = command.payload().toByteArray();
-        for (int at = 0; at < bytes.length; at++) {
-            if (bytes[at] == '=') {
-                byte[] key = stored(command.payload().substring(0, at));
-                context.changed(partOf(key));
-                put(key, Arrays.copyOfRange(bytes, at + 1, bytes.length));
-                return Reply.DONE;
-            }
+        int at = Bytes.indexOf(command.payload().toByteArray(), (byte) '=');
+        if (at < 0) {
+            context.changed(0); // no other part changes, so the next checkpoint need not check them all
+            return read(command.payload());
         }
-        return read(command.payload());
+        byte[] key = stored(command.payload().substring(0, at));
+        context.changed(partOf(key));
+        put(key, command.payload().substring(at + 1).toByteArray());
+        return Reply.DONE;
     }
 
     private void put(byte[] key, byte[] value) {
         try {
             db.put(unlogged, key, value);
+            isUsed[partOf(key)] = true;
         } catch (RocksDBException e) {
-            throw new IOError(e); // a fault of this host: the replica stops, and signs no answer
+            throw new IllegalStateException(e); // the replica stops, and signs no answer
         }
     }
 
@@ -65,7 +60,7 @@ public final class RocksStore implements DatabaseStateMachine {
             byte[] value = db.get(stored(key));
             return Reply.done(value == null ? ByteString.EMPTY : ByteString.copyFrom(value));
         } catch (RocksDBException e) {
-            throw new IOError(e);
+            throw new IllegalStateException(e);
         }
     }
 
@@ -79,10 +74,15 @@ public final class RocksStore implements DatabaseStateMachine {
             }
 
             @Override
+            public IntStream allParts() {
+                return IntStream.range(0, PARTS).filter(part -> isUsed[part]);
+            }
+
+            @Override
             public void write(int part, OutputStream stream) throws IOException, RocksDBException {
                 try (var out = new DataOutputStream(stream);
                         RocksIterator rows = db.newIterator(view)) {
-                    rows.seek(ByteBuffer.allocate(4).putInt(part).array());
+                    rows.seek(Ints.toByteArray(part));
                     for (; rows.isValid() && partOf(rows.key()) == part; rows.next()) {
                         for (byte[] field : new byte[][] {rows.key(), rows.value()}) {
                             out.writeInt(field.length);
@@ -105,7 +105,7 @@ public final class RocksStore implements DatabaseStateMachine {
     public void restore(int part, InputStream stream) throws IOException {
         var in = new DataInputStream(stream);
         for (byte[] size = in.readNBytes(4); size.length > 0; size = in.readNBytes(4)) {
-            put(in.readNBytes(ByteBuffer.wrap(size).getInt()), in.readNBytes(in.readInt()));
+            put(in.readNBytes(Ints.fromByteArray(size)), in.readNBytes(in.readInt()));
         }
     }
 

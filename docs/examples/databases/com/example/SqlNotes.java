@@ -3,23 +3,33 @@ package com.example;
 import com.google.protobuf.ByteString;
 import java.io.*;
 import java.sql.*;
-import java.util.List;
-import java.util.StringJoiner;
-import org.kingcobra.bft.DatabaseStateMachine;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import java.util.*;
+import org.kingcobra.bft.*;
 
 /** Notes and tags in H2. The commands are {@code note ID TEXT}, {@code tag ID TAG} and {@code find TAG}, which is a query too. */
 public final class SqlNotes implements DatabaseStateMachine {
     private static final List<String> TABLES = List.of("notes", "tags");
-
     private final Connection db;
+    private int version;
 
     public SqlNotes(Context context) throws SQLException {
         String url = "jdbc:h2:" + context.folder().resolve("notes") + ";DB_CLOSE_ON_EXIT=FALSE";
         db = new org.h2.Driver().connect(url, null); // DriverManager would not see the jars of --class-path
         update("CREATE TABLE notes(id VARCHAR PRIMARY KEY, text VARCHAR NOT NULL)");
-        update("CREATE TABLE tags(id VARCHAR REFERENCES notes, tag VARCHAR, PRIMARY KEY (id, tag))");
+        update("CREATE TABLE tags(id VARCHAR REFERENCES notes, tag VARCHAR(40), PRIMARY KEY (id, tag))");
+    }
+
+    /** A new instance gets this call before its restore, so each version's snapshot meets that version's schema. */
+    @Override
+    public void setVersion(int active) {
+        try {
+            if (version < 2 && active >= 2) {
+                update("ALTER TABLE tags ALTER COLUMN tag SET DATA TYPE VARCHAR(200)");
+            }
+            version = active;
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private PreparedStatement prepare(String sql, String... values) throws SQLException {
@@ -39,22 +49,18 @@ public final class SqlNotes implements DatabaseStateMachine {
     @Override
     public Reply apply(Ordered command) {
         String[] words = command.payload().toStringUtf8().split(" ", 3);
-        if (words.length < 3 || command.payload().size() > 1_000) {
+        boolean isWrite = words.length == 3 && words[0].matches("note|tag");
+        if (!isWrite || command.payload().size() > 1_000) {
             return read(command.payload());
         }
+        String sql = words[0].equals("note") ? "MERGE INTO notes VALUES (?, ?)" : "INSERT INTO tags VALUES (?, ?)";
         try {
-            switch (words[0]) {
-                case "note" -> update("MERGE INTO notes VALUES (?, ?)", words[1], words[2]);
-                case "tag" -> update("INSERT INTO tags VALUES (?, ?)", words[1], words[2]);
-                default -> {
-                    return read(command.payload());
-                }
-            }
+            update(sql, words[1], words[2]);
             return Reply.DONE;
-        } catch (SQLIntegrityConstraintViolationException e) { // equal on all replicas, unlike the exception's text
-            return Reply.malformed("the note is unknown, or has this tag already");
+        } catch (SQLIntegrityConstraintViolationException | SQLDataException e) { // equal on all replicas
+            return Reply.malformed("the note is unknown, or the tag is too long or not new");
         } catch (SQLException e) {
-            throw new IOError(e); // a fault of this host: the replica stops, and signs no answer
+            throw new IllegalStateException(e); // the replica stops, and signs no answer
         }
     }
 
@@ -73,7 +79,7 @@ public final class SqlNotes implements DatabaseStateMachine {
             }
             return Reply.done(found.toString());
         } catch (SQLException e) {
-            throw new IOError(e);
+            throw new IllegalStateException(e);
         }
     }
 

@@ -50,7 +50,8 @@ class DatabaseExamplesIT {
     @CsvSource(delimiter = '|', textBlock = """
             SqlNotes   | List.of("notes", "tags")      | List.of("notes")                          | agreement
             SqlNotes   | ' ORDER BY id LIMIT'          | ' LIMIT'                                  | agreement
-            RocksStore | context.changed(partOf(key)); | ''                                        | agreement
+            RocksStore | context.changed(partOf(key)); | ''                                        | without a call of Context.changed
+            SqlNotes   | ' | SQLDataException e'       | ' e'                                      | has failed in a request
             RocksStore | return Reply.DONE;            | return Reply.done("" + System.nanoTime()); | reads the clock
             SqlNotes   | return Reply.DONE;            | return Reply.done("" + Math.random());    | is random
             SqlNotes   | return Reply.DONE;            | return Reply.done("" + new java.net.Socket().isBound()); | or the network
