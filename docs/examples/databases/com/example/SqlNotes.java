@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.*;
 import java.sql.*;
 import java.util.*;
+import java.util.Properties;
 import org.kingcobra.bft.*;
 
 /** Notes and tags in H2. The commands are {@code note ID TEXT}, {@code tag ID TAG} and {@code find TAG}, which is a query too. */
@@ -14,7 +15,7 @@ public final class SqlNotes implements DatabaseStateMachine {
 
     public SqlNotes(Context context) throws SQLException {
         String url = "jdbc:h2:" + context.folder().resolve("notes") + ";DB_CLOSE_ON_EXIT=FALSE";
-        db = new org.h2.Driver().connect(url, null); // DriverManager would not see the jars of --class-path
+        db = new org.h2.Driver().connect(url, new Properties()); // DriverManager would not see --class-path
         update("CREATE TABLE notes(id VARCHAR PRIMARY KEY, text VARCHAR NOT NULL)");
         update("CREATE TABLE tags(id VARCHAR REFERENCES notes, tag VARCHAR(40), PRIMARY KEY (id, tag))");
     }

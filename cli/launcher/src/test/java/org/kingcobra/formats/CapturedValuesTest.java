@@ -40,8 +40,12 @@ class CapturedValuesTest {
 
     record Tariff(Duration term, List<BigDecimal> fees) {}
 
+    interface Pricing {
+        String quote();
+    }
+
     /** As an application's configuration class. The service never reads the port. */
-    static final class Host {
+    static final class Host implements Pricing {
         static long sharedFee;
         long fee;
         long port;
@@ -49,6 +53,11 @@ class CapturedValuesTest {
         Host(long fee, long port) {
             this.fee = fee;
             this.port = port;
+        }
+
+        @Override
+        public String quote() {
+            return Long.toString(fee);
         }
 
         Definition define(Definition service) {
@@ -87,6 +96,15 @@ class CapturedValuesTest {
         return Services.mount("shop", service -> answering(service, supplier.getAsLong()));
     }
 
+    /** Only its method reads the fee, and only a handler holds it. */
+    private static Mount inOwnObject(long fee) {
+        Pricing host = new Host(fee, 80);
+        return Services.mount("shop", service -> {
+            service.command(Quote.class, (_, _) -> host.quote());
+            return service;
+        });
+    }
+
     private static Mount asKey(long number) {
         ClientId owner = Identities.wellKnown("owner " + number).id();
         return Services.mount("shop", service -> answering(service, owner));
@@ -122,6 +140,7 @@ class CapturedValuesTest {
                 Named.of("a record", CapturedValuesTest::inRecord),
                 Named.of("a map", CapturedValuesTest::inMap),
                 Named.of("a lambda", CapturedValuesTest::inLambda),
+                Named.of("an object in a handler", CapturedValuesTest::inOwnObject),
                 Named.of("a key", CapturedValuesTest::asKey),
                 Named.of("a static field", CapturedValuesTest::inStaticField),
                 Named.of("a state machine", fee -> Mount.of(() -> new ReplayedCodeTest.Till(fee))));

@@ -180,10 +180,7 @@ public final class DeterminismCheck {
                 .distinct()
                 .map(files::register)
                 .forEach(files::addProjectOf);
-        factory.stream()
-                .flatMap(HeldObjects::capturedBy)
-                .filter(value -> HeldObjects.isLambda(value) || files.scope() == Scope.APPLICATION)
-                .forEach(held::add);
+        factory.stream().flatMap(HeldObjects::capturedBy).forEach(held::add);
         for (StackFrame frame : declaring) {
             String owner = files.register(frame.getDeclaringClass());
             if (files.isFollowed(owner)) {
