@@ -11,6 +11,7 @@ import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.From;
 import net.jqwik.api.Property;
@@ -52,6 +53,23 @@ class DigestProperties {
         Digest.Hasher hasher = Digest.hasher();
         pieces.forEach(hasher::add);
         assertEquals(sha256(pieces), hasher.digest());
+    }
+
+    @Example
+    void piecesAroundTheSizeOfTheBufferHashAlikeAsArraysAndAsByteStrings() {
+        for (int first : List.of(0, 1, 1016, 1017, 1024, 1025)) {
+            for (int second : List.of(0, 7, 8, 1023, 1024, 1025)) {
+                ByteString one = ByteString.copyFromUtf8("a".repeat(first));
+                ByteString other = ByteString.copyFromUtf8("b".repeat(second));
+                Digest expected = sha256(List.of(one, ByteString.fromHex("0000000000000005"), other));
+                assertEquals(
+                        expected,
+                        Digest.hasher().add(one).add(5).add(other.toByteArray()).digest());
+                assertEquals(
+                        expected,
+                        Digest.hasher().add(one.toByteArray()).add(5).add(other).digest());
+            }
+        }
     }
 
     @Property
