@@ -21,7 +21,7 @@ final class MapBounds {
         long heapBytes = 0;
         for (RangeUsage range : Iterables.concat(maps)) {
             InvariantViolationException.unless(
-                    range.bufferBytes() <= range.bufferHeapBytes() && range.bufferHeapBytes() <= pageBytes / 4,
+                    range.bufferBytes() <= range.bufferHeapBytes() && range.bufferHeapBytes() <= pageBytes,
                     BOUNDED_RESOURCES,
                     "a full buffer is not flushed: %s",
                     range);

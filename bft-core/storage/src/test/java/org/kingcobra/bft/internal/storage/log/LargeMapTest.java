@@ -188,6 +188,8 @@ class LargeMapTest extends LogScene {
         syncAll();
         List<Page> before = map.pages();
         IntStream.range(0, 150).forEach(key -> map.write(keyOf(key), value(key), value(key + 1)));
+        IntStream.range(ENTRIES, 4 * ENTRIES)
+                .forEach(key -> map.write(keyOf(key), null, ByteString.EMPTY)); // They fill the buffer.
         journal.commit();
         Compaction.afterBatch(List.of(map), Journal.PAGE_BYTES);
         checkpoint(20, map.pages());
