@@ -5,20 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.lang.StackWalker.Option;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.internal.schema.CodecCompiler;
+import org.kingcobra.bft.schema.CompiledRecord;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The cases of compiled codecs that generated types do not have. */
@@ -29,10 +33,67 @@ class CompiledCodecTest {
         static final List<Boolean> WAS_COMPILED = new ArrayList<>();
 
         Probe {
-            WAS_COMPILED.add(StackWalker.getInstance()
-                    .walk(frames ->
-                            frames.anyMatch(frame -> frame.getClassName().endsWith(".CompiledRecord"))));
+            WAS_COMPILED.add(isCalledByGeneratedClass());
         }
+    }
+
+    private static boolean isCalledByGeneratedClass() {
+        return StackWalker.getInstance(Set.of(Option.SHOW_HIDDEN_FRAMES, Option.RETAIN_CLASS_REFERENCE))
+                .walk(frames ->
+                        frames.anyMatch(frame -> frame.getDeclaringClass().getSuperclass() == CompiledRecord.class));
+    }
+
+    /** Each class loader has its own module, and the replicas of a process compile after the same batch. */
+    @Test
+    void recordsOfOneNameInTwoClassLoadersAreCompiledByRacingThreads(@TempDir Path folder)
+            throws IOException, ClassNotFoundException {
+        String source = """
+                package app;
+                class App {
+                    private record Pair<T>(T one) {}
+                    private record Sample(long number, Pair<Long> pair) {
+                        Sample {
+                            number = StackWalker.getInstance(StackWalker.Option.SHOW_HIDDEN_FRAMES)
+                                    .walk(frames -> frames.filter(frame -> frame.getClassName().contains("$Codec")).count());
+                        }
+                    }
+                }""";
+        URL[] urls = {
+            SourceCompiler.compile(folder, Map.of("app.App", source)).toUri().toURL()
+        };
+        for (int copy = 0; copy < 2; copy++) {
+            try (URLClassLoader loader = new URLClassLoader(urls, CompiledCodecTest.class.getClassLoader())) {
+                RecordCodec<?> codec = RecordCodec.of(loader.loadClass("app.App$Sample"));
+                assertEquals("1200", recoded(codec));
+                IntStream.range(0, 4).parallel().forEach(_ -> {
+                    CodecCompiler compiler = new CodecCompiler(1);
+                    compiler.run(() -> recoded(codec));
+                    assertEquals("08011200", compiler.run(() -> recoded(codec)));
+                });
+            }
+        }
+    }
+
+    @Test
+    void aRecordWhoseClassLoaderCannotSeeThisLibraryKeepsReflection(@TempDir Path folder)
+            throws IOException, ClassNotFoundException {
+        String source = "package app; record Sample(long number, String text) {}";
+        URL[] urls = {
+            SourceCompiler.compile(folder, Map.of("app.Sample", source)).toUri().toURL()
+        };
+        try (URLClassLoader loader = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader())) {
+            RecordCodec<?> codec = RecordCodec.of(loader.loadClass("app.Sample"));
+            CodecCompiler compiler = new CodecCompiler(1);
+            for (int batch = 0; batch < 2; batch++) {
+                assertEquals("", compiler.run(() -> recoded(codec)));
+            }
+        }
+    }
+
+    private static <T> String recoded(RecordCodec<T> codec) {
+        return HexFormat.of()
+                .formatHex(
+                        codec.encode(codec.readBack(ByteString.fromHex("1200"))).toByteArray());
     }
 
     @Test

@@ -89,7 +89,7 @@ final class SimReplica {
     /** One install in this many is slow. It takes up to as many leader timeouts, as that of a large state does. */
     private static final int SLOW_INSTALLS = 3;
 
-    /** Each start of a replica compiles a codec after 1 to 2,048 uses, so that the replicas switch at different moments. */
+    /** Each start of a replica compiles a codec after 1 to 2,048 uses, or never, so that replicas with and without compiled code meet. */
     private static final int COMPILE_USES_BITS = 12;
 
     /** The destination of its messages to replicas: the network, or the router of a twin. */
@@ -197,9 +197,14 @@ final class SimReplica {
     private BatchExecutor newExecutor(List<Mount> mounts) {
         ExecutorOptions.Builder options = group.releases()
                 .actAs(release, group.executorOptions())
-                .compilingCodecsAfter(1 << compilations.below(COMPILE_USES_BITS))
+                .compilingCodecsAfter(usesToCompile())
                 .hostedBy(machines);
         return group.newExecutor(mounts, options).observedBy(new Watchdog());
+    }
+
+    private int usesToCompile() {
+        int bits = compilations.below(COMPILE_USES_BITS + COMPILE_USES_BITS / 3);
+        return bits < COMPILE_USES_BITS ? 1 << bits : Integer.MAX_VALUE;
     }
 
     /** Gives up the handlers that the run lets hang, as the watchdog of production does. */
