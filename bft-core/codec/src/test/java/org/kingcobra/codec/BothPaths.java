@@ -6,11 +6,13 @@ import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.internal.schema.CodecCompiler;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Written;
 
 /** Checks that a codec behaves alike by reflection and compiled: in bytes, values, errors and counted work. */
 public final class BothPaths<T> {
@@ -25,6 +27,10 @@ public final class BothPaths<T> {
     public void writeAlike(T value, int version) {
         alike(() -> codec.encode(value, version));
         alike(() -> codec.encodeAnswer(value, version));
+        alike(() -> {
+            Written<T> written = codec.write(value, version, /* isAnswer= */ false);
+            return List.of(written.bytes(), written.elementSteps(), Objects.requireNonNullElse(written.copy(), value));
+        });
     }
 
     public void readAlike(ByteString bytes, int version) {

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.schema;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -11,27 +13,41 @@ import org.jspecify.annotations.Nullable;
 /** Finds the array that holds a {@link ByteString}, so that a large input is not copied before it is read or refused. */
 final class BackingArray extends ByteOutput {
     private final int size;
-    private @Nullable ByteBuffer whole;
+    private byte @Nullable [] array;
+    private int offset;
 
     private BackingArray(int size) {
         this.size = size;
     }
 
-    /** The bytes in a buffer with an array, which the caller must not change. Bytes in several pieces are copied. */
-    static ByteBuffer of(ByteString bytes) {
+    /** The bytes in an array, which the caller must not change. Bytes in several pieces are copied. */
+    static BackingArray of(ByteString bytes) {
         BackingArray found = new BackingArray(bytes.size());
         try {
             UnsafeByteOperations.unsafeWriteTo(bytes, found);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return found.whole == null ? ByteBuffer.wrap(bytes.toByteArray()) : found.whole;
+        if (found.array == null) {
+            found.array = bytes.toByteArray();
+        }
+        return found;
+    }
+
+    byte[] array() {
+        return requireNonNull(array);
+    }
+
+    /** The index of the first byte. */
+    int offset() {
+        return offset;
     }
 
     @Override
-    public void writeLazy(byte[] piece, int offset, int length) {
+    public void writeLazy(byte[] piece, int start, int length) {
         if (length == size) {
-            whole = ByteBuffer.wrap(piece, offset, length);
+            array = piece;
+            offset = start;
         }
     }
 
@@ -42,7 +58,7 @@ final class BackingArray extends ByteOutput {
     public void write(byte piece) {}
 
     @Override
-    public void write(byte[] piece, int offset, int length) {}
+    public void write(byte[] piece, int start, int length) {}
 
     @Override
     public void write(ByteBuffer piece) {}
