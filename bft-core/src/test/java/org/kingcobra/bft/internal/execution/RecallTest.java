@@ -1,14 +1,17 @@
 package org.kingcobra.bft.internal.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.CHECK;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.GENESIS;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
@@ -29,12 +32,18 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class RecallTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
 
+    /** An answer of this size comes with an event. */
+    private static final int PUBLISHES = 77;
+
     /** Answers with as many bytes as the command names, and with the number of its batch. */
     private static final class Filler implements Service {
         @Override
         public Reply apply(Ordered command, Context context) {
             byte[] result = new byte[Integer.parseInt(command.payload().toStringUtf8())];
             result[0] = (byte) command.sequence();
+            if (result.length == PUBLISHES) {
+                context.publish("filled", command.payload());
+            }
             return Reply.done(ByteString.copyFrom(result));
         }
     }
@@ -63,6 +72,29 @@ class RecallTest {
 
     private static List<Reply> replies(BatchOutcome.Answer answer) {
         return EnvelopeAnswer.parse(answer.leaf()).orElseThrow().replies();
+    }
+
+    /** A reply's place in the list is its place in the tree, so no event may come before a recall. */
+    @Test
+    void theEventsOfABatchShareTheLeafAfterAllAnswersAndRecalls() {
+        order(1, 1, fill(1, 8));
+        EnvelopeSigner signer = new EnvelopeSigner(GENESIS.groupId(), ALICE, 0);
+        BatchOutcome batch = executor.apply(new DecidedBatch(
+                2, List.of(signer.sign(2, 1, fill(3, PUBLISHES)), signer.sign(5, 1, recall(1, 1)))));
+        List<BatchOutcome.Answer> leaves = batch.leaves();
+
+        assertEquals(
+                List.of(false, false, false, true, true, true),
+                leaves.stream().map(leaf -> leaf.topic().isPresent()).toList());
+        assertEquals(4, batch.tree().leafCount());
+        for (int i = 0; i < leaves.size(); i++) {
+            List<BatchOutcome.Answer> changed = new ArrayList<>(leaves);
+            changed.set(
+                    i, new BatchOutcome.Answer(Optional.empty(), leaves.get(i).topic(), ByteString.EMPTY));
+            assertNotEquals(
+                    batch.tree().root(),
+                    BatchOutcome.tree(GENESIS.groupId(), 2, changed).root());
+        }
     }
 
     @Test
