@@ -1,18 +1,14 @@
 package org.kingcobra.bft.internal.util;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.ImmutableMap;
-import java.math.BigDecimal;
+import com.google.common.math.LongMath;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reads the durations in options and settings, such as {@code 500ms}, {@code 30s}, {@code 5m}, {@code 1.5h} and {@code 90d}. */
 public final class DurationText {
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
+    private static final int DIGITS_MAX = 9;
 
     private static final ImmutableMap<String, TimeUnit> UNITS = ImmutableMap.of(
             "d",
@@ -30,14 +26,30 @@ public final class DurationText {
 
     /** Empty for any other text, and for a duration that is no whole number of milliseconds. */
     public static Optional<Duration> parse(String text) {
-        Matcher parts = DURATION.matcher(text);
-        if (!parts.matches()) {
+        // Commands read settings, so this uses neither a regular expression nor a BigDecimal.
+        int point = endOfDigits(text, 0);
+        boolean hasFraction = text.startsWith(".", point);
+        int end = hasFraction ? endOfDigits(text, point + 1) : point;
+        TimeUnit unit = UNITS.get(text.substring(end));
+        if (unit == null || point == 0 || end == point + 1) {
             return Optional.empty();
         }
-        TimeUnit unit = requireNonNull(UNITS.get(parts.group(2)));
-        return Optional.of(new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(unit.toMillis(1))))
-                .filter(millis -> millis.stripTrailingZeros().scale() <= 0)
-                .map(millis -> Duration.ofMillis(millis.longValueExact()));
+        long scale = hasFraction ? LongMath.pow(10, end - point - 1) : 1;
+        long scaledMillis = hasFraction ? unit.toMillis(Long.parseLong(text, point + 1, end, 10)) : 0;
+        return scaledMillis % scale == 0
+                ? Optional.of(
+                        Duration.ofMillis(unit.toMillis(Long.parseLong(text, 0, point, 10)) + scaledMillis / scale))
+                : Optional.empty();
+    }
+
+    private static int endOfDigits(String text, int start) {
+        int end = start;
+        while (end < Math.min(text.length(), start + DIGITS_MAX)
+                && text.charAt(end) >= '0'
+                && text.charAt(end) <= '9') {
+            end++;
+        }
+        return end;
     }
 
     /** Writes a whole number of milliseconds in the largest unit that divides it. */
