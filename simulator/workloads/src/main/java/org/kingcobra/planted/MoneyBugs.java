@@ -29,7 +29,7 @@ final class MoneyBugs {
                         new Edit(
                                 MAC + "CoinBook",
                                 "if (free.size() > Ledger.COINS_MAX) {",
-                                "if (free.size() > Ledger.COINS_MAX && key.holder().equals(call.client())) {")),
+                                "if (free.size() > Ledger.COINS_MAX && account.key.holder().equals(call.client())) {")),
                 bug(
                         "payout-pays-what-it-has",
                         "a payout above the balance succeeds, and pays less",
@@ -152,8 +152,8 @@ final class MoneyBugs {
                         "only the payee's line of a payment has an event",
                         new Edit(
                                 MAC + "CoinBook",
-                                "long line = account.newest().line();",
-                                "long line = account.newest().line(); if (payment.effectOn(key.holder()) < 0) { return added; }")),
+                                "long line = account.now.newest().line();",
+                                "long line = account.now.newest().line(); if (payment.effectOn(key.holder()) < 0) { return added; }")),
                 bug(
                         "auditor-reads-events",
                         "a mint that only audits receives the events of all accounts",
