@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.testing.Programs;
 
-/** When the script makes and uses a class-data archive. A script stands in for Java; {@link ArchiveIT} has the real one. */
+/** When the script makes and uses an AOT cache, the archive. A script stands in for Java; {@link ArchiveIT} has the real one. */
 @DisabledOnOs(OS.WINDOWS)
 class ClassDataTest {
     private static final String SETTING = "KINGCOBRA_CLASS_DATA";
@@ -32,15 +32,15 @@ class ClassDataTest {
             [ "$(echo "$* ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" | tr ' ' '\\n' | grep -c 'GC$')" -le 1 ] || exit 1
             for option; do
                 case $option in
-                    -XX:DumpLoadedClassList=*) echo java/lang/Object >"${option#*=}"; exit ;;
-                    -XX:SharedArchiveFile=*) archive=${option#*=} ;;
+                    -XX:AOTMode=record) exit ;;
+                    -XX:AOTCache=*) archive=${option#*=} ;;
                 esac
             done
             case "$*" in
                 -Xinternalversion) echo "Picked up ${JAVA_TOOL_OPTIONS:-}" >&2; cat version ;;
-                *-Xshare:dump*) echo >>dumps; echo "archive" $(wc -l <dumps) >"$archive"; . ./during-dump ;;
-                *-Xshare:on*) grep -q archive "$archive" ;;
-                *SharedArchiveFile*) cat "$archive" ;;
+                *AOTMode=create*) echo >>dumps; echo "archive" $(wc -l <dumps) >"$archive"; . ./during-dump ;;
+                *AOTMode=on*) grep -q archive "$archive" ;;
+                *AOTCache*) cat "$archive" ;;
                 *) echo plain ;;
             esac
             """;
@@ -117,6 +117,7 @@ class ClassDataTest {
         String arguments = run("replica");
         assertTrue(arguments.contains("/a.jar:" + home.toRealPath() + "/lib/AmazonCorretto"), arguments);
         assertFalse(arguments.contains("TieredStopAtLevel"), arguments);
+        assertTrue(arguments.contains("-XX:+UseCompactObjectHeaders"), "the archive has these headers: " + arguments);
     }
 
     @Test
@@ -157,14 +158,15 @@ class ClassDataTest {
     }
 
     @Test
-    void theDailyCheckReplacesOnlyADamagedArchive() throws IOException {
+    void aDamagedArchiveIsNeverUsedAndTheNextClientReplacesIt() throws IOException {
         assertEquals("archive 1", run("client"));
         Files.setLastModifiedTime(onlyEntry(), FileTime.fromMillis(0));
         assertEquals("archive 1", run("client"));
         assertTrue(onlyEntry().toFile().setWritable(true));
         Files.writeString(onlyEntry(), "damaged");
-        Files.setLastModifiedTime(onlyEntry(), FileTime.fromMillis(0));
+        assertEquals("plain", run("replica"));
         assertEquals("archive 2", run("client"));
+        assertEquals("archive 2\n", Files.readString(onlyEntry()));
     }
 
     @Test
@@ -186,6 +188,16 @@ class ClassDataTest {
         assertEquals("archive 1", run("client"));
     }
 
+    /** Java refuses to start with an AOT cache beside one of these. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xshare:off", "-XX:SharedArchiveFile=own.jsa", "-XX:AOTCache=own.aot"})
+    void theUsersOwnSharingReplacesTheArchive(String option) throws IOException {
+        assertEquals("archive 1", run("client"));
+        environment.put("JAVA_TOOL_OPTIONS", option);
+        assertEquals("plain", run("client"));
+        assertEquals("plain", run("replica"));
+    }
+
     @Test
     void aStartDuringTheDumpNeitherWaitsNorSeesHalfAnArchive() throws IOException {
         write("during-dump", "rm during-dump; bin/kingcobra client >second 2>&1");
@@ -197,7 +209,7 @@ class ClassDataTest {
     void aFailureIsReportedOnceAndTriedAgainLater() throws IOException {
         write("during-dump", "exit 1");
         String first = run("client");
-        assertTrue(first.matches("kingcobra: no class-data archive .*/log\nplain"), first);
+        assertTrue(first.matches("kingcobra: no AOT cache .*/log\nplain"), first);
         write("during-dump", "");
         assertEquals("plain", run("client"));
         Files.setLastModifiedTime(onlyEntry(), FileTime.fromMillis(0));
@@ -229,7 +241,7 @@ class ClassDataTest {
         Path archive = onlyEntry();
         Files.delete(archive);
         String ended = Programs.run(0, new ProcessBuilder("sh", "-c", "echo $$"));
-        write(archive + ".work/pid", ended);
+        write(archive.toString().replaceFirst("-\\d+\\.aot$", ".work/pid"), ended);
         String output = output("client");
         assertTrue(output.matches("kingcobra: preparing faster starts.*\narchive 2"), output);
     }
