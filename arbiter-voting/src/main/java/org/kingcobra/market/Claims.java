@@ -8,32 +8,56 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.market.MarketCommands.QueueItem;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ClaimedItems;
 import org.kingcobra.market.QueueStore.Delivery;
+import org.kingcobra.market.QueueStore.LeasedItem;
 import org.kingcobra.market.QueueStore.OpenQueue;
 
 /**
  * Tracks which worker holds which items, and until when. The items that are leased together form one <em>claim</em> with one timer.
+ * Several workers may share a key, so a command also names the token of each delivery.
  *
  * <p>No quota refuses a claim, because only workers can make room in a full one. {@link MarketLimits#CLAIMS_PER_CLIENT} limits them instead.
  */
 final class Claims {
-    /** @param isHeld false if the claimant has given up the items, which wait for a retry */
+    /**
+     * @param isHeld false if the items wait for a retry
+     * @param isFree whether the items count for no client. Before release 3, waiting items have counted too
+     */
     private record ItemClaim(
-            String queue, long queueId, ClientId claimant, boolean isHeld, TimerId end, List<Long> numbers) {
+            String queue,
+            long queueId,
+            ClientId claimant,
+            boolean isHeld,
+            TimerId end,
+            List<Long> numbers,
+            @Since(3) boolean isFree) {
         ItemClaim without(Set<Long> released) {
             List<Long> rest = numbers.stream()
                     .filter(number -> !released.contains(number))
                     .toList();
-            return new ItemClaim(queue, queueId, claimant, isHeld, end, rest);
+            return new ItemClaim(queue, queueId, claimant, isHeld, end, rest, isFree);
         }
+    }
+
+    /**
+     * The deliveries that a command names.
+     *
+     * @param tokens one for each number, or none
+     * @param remaining the time for which the command leaves the items with their holder. Without a token it may come from a late
+     *     worker, so it must not cut a later lease short
+     */
+    record Named(List<Long> numbers, List<Long> tokens, Duration remaining) {
+        /** An item is done, whichever of its workers says so. */
+        static final Duration FOR_GOOD = Duration.ofDays(1);
     }
 
     private record ClaimEnd(long claim) {}
@@ -52,26 +76,46 @@ final class Claims {
     }
 
     /** Leases the first ready items to the current client. Refuses if it holds too many already. */
-    ClaimedItems claim(OpenQueue queue, int most, long leaseMicros, Invocation call) {
+    ClaimedItems claim(OpenQueue queue, ClaimItems wanted, Invocation call) {
         int room = MarketLimits.CLAIMS_PER_CLIENT - itemsOfClients.usedBy(call.client());
         call.require(room > 0, MarketStatus.QUOTA_EXHAUSTED);
         return call.withoutQuota(() -> {
             long id = call.nextId();
-            ClaimedItems claimed = queue.take(id, Math.min(most, room));
-            add(id, queue, claimed.items().stream().map(QueueItem::number).toList(), Term.held(leaseMicros), call);
+            ClaimedItems claimed = queue.take(id, wanted, Math.min(wanted.most(), room), call);
+            if (!claimed.items().isEmpty()) {
+                add(
+                        id,
+                        queue,
+                        claimed.items().stream().map(QueueItem::number).toList(),
+                        new Term(wanted.lease(), /* isHeld= */ true),
+                        call);
+            }
             return claimed;
         });
     }
 
     /** How long a claim lasts, and whether its claimant holds the items meanwhile. */
-    record Term(long micros, boolean isHeld) {
-        static Term held(long micros) {
-            return new Term(micros, /* isHeld= */ true);
-        }
+    private record Term(Duration length, boolean isHeld) {}
+
+    /** Puts items that the current client has just released into a new claim. They keep their tokens. */
+    void extend(OpenQueue queue, List<Delivery> deliveries, Duration lease, Invocation call) {
+        renew(queue, deliveries, new Term(lease, /* isHeld= */ true), call);
     }
 
-    /** Puts items that the current client has just released into a new claim. */
-    void renew(OpenQueue queue, List<Delivery> deliveries, Term term, Invocation call) {
+    /** Lets released items wait for a retry. No limit counts them, so their publishers pay for the entries. */
+    void delay(OpenQueue queue, List<Delivery> deliveries, Duration delay, Invocation call) {
+        Map<ClientId, List<Delivery>> byPublisher = new TreeMap<>();
+        deliveries.forEach(each -> byPublisher
+                .computeIfAbsent(each.publisher(), _ -> new ArrayList<>())
+                .add(each));
+        byPublisher.forEach((publisher, own) -> renew(
+                queue,
+                own,
+                new Term(delay, /* isHeld= */ false),
+                call.advanced().onBehalfOf(publisher)));
+    }
+
+    private void renew(OpenQueue queue, List<Delivery> deliveries, Term term, Invocation call) {
         if (!deliveries.isEmpty()) {
             MarketService.onAccountOf(call.client(), call, () -> {
                 long id = call.nextId();
@@ -82,17 +126,18 @@ final class Claims {
     }
 
     private void add(long id, OpenQueue queue, List<Long> numbers, Term term, Invocation call) {
-        TimerId end = call.advanced().afterRunningMicros(term.micros, new ClaimEnd(id));
-        claims.put(id, new ItemClaim(queue.name(), queue.id(), call.client(), term.isHeld, end, numbers));
-        itemsOfClients.take(call.client(), numbers.size());
+        TimerId end = call.afterRunningTime(term.length, new ClaimEnd(id));
+        claims.put(id, new ItemClaim(queue.name(), queue.id(), call.client(), term.isHeld, end, numbers, !term.isHeld));
+        if (term.isHeld) {
+            itemsOfClients.take(call.client(), numbers.size());
+        }
     }
 
     /** Takes over a lease that counts for its claimant already. If no time is left, the item is ready again. */
     void restore(OpenQueue queue, Delivery delivery, ClientId claimant, Duration left, Invocation call) {
         itemsOfClients.giveBack(claimant);
-        long micros = TimeUnit.MICROSECONDS.convert(left);
-        if (micros > 0) {
-            renew(queue, List.of(delivery), Term.held(micros), call.advanced().onBehalfOf(claimant));
+        if (left.isPositive()) {
+            extend(queue, List.of(delivery), left, call.advanced().onBehalfOf(claimant));
         } else {
             queue.putBack(delivery, call);
         }
@@ -117,13 +162,18 @@ final class Claims {
     }
 
     /** Ends the leases of those items that the current client holds. The caller must give each a new state. */
-    List<Delivery> release(OpenQueue queue, List<Long> numbers, Invocation call) {
+    List<Delivery> release(OpenQueue queue, Named named, Invocation call) {
         Map<Long, Set<Long>> byClaim = new TreeMap<>();
-        for (long number : numbers) {
-            queue.leaseOf(number)
-                    .ifPresent(lease -> byClaim.computeIfAbsent(lease.claim(), id -> new TreeSet<>())
-                            .add(number));
+        for (int i = 0; i < named.numbers.size(); i++) {
+            int index = i;
+            queue.leaseOf(named.numbers.get(index))
+                    .filter(lease -> named.tokens.isEmpty()
+                            ? isSafe(lease, named.remaining, call)
+                            : named.tokens.get(index) == lease.delivery().token())
+                    .ifPresent(lease -> byClaim.computeIfAbsent(lease.claim(), _ -> new TreeSet<>())
+                            .add(lease.delivery().number()));
         }
+
         List<Delivery> released = new ArrayList<>();
         byClaim.forEach((id, wanted) -> {
             ItemClaim claim = claims.get(id).orElseThrow();
@@ -138,6 +188,13 @@ final class Claims {
         return released;
     }
 
+    private boolean isSafe(LeasedItem lease, Duration remaining, Invocation call) {
+        return !lease.delivery().lateKeys().contains(call.client())
+                || service.dueTime(claims.get(lease.claim()).orElseThrow().end)
+                        .filter(call.now().plus(remaining)::isBefore)
+                        .isEmpty();
+    }
+
     private void shrink(long id, ItemClaim rest, Invocation call) {
         if (rest.numbers.isEmpty()) {
             claims.remove(id);
@@ -149,14 +206,23 @@ final class Claims {
 
     private void expire(long id, Invocation call) {
         ItemClaim claim = claims.remove(id).orElseThrow();
-        itemsOfClients.giveBack(claim.claimant, claim.numbers.size());
+        if (!claim.isFree) {
+            itemsOfClients.giveBack(claim.claimant, claim.numbers.size());
+        }
         Optional<OpenQueue> found = store.open(claim.queue).filter(queue -> queue.id() == claim.queueId);
         if (found.isEmpty()) {
             claim.numbers.forEach(number -> store.dropLease(claim.queueId, number));
             return;
         }
         OpenQueue queue = found.get();
-        claim.numbers.forEach(number -> queue.fail(queue.endLease(number), /* hasExpired= */ claim.isHeld, call));
+        for (long number : claim.numbers) {
+            Delivery delivery = queue.endLease(number);
+            queue.fail(
+                    claim.isHeld
+                            ? delivery.expired(claim.claimant, queue.rules().deliveriesMax())
+                            : delivery,
+                    call);
+        }
         queue.save(call);
     }
 }

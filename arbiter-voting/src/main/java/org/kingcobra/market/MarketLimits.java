@@ -115,7 +115,10 @@ public final class MarketLimits {
     /** An item becomes a dead letter after this many failed deliveries, unless its queue's owner chooses another number. */
     public static final int DEFAULT_DELIVERIES = 10;
 
-    /** The most items that one client holds, or has set to wait for a retry. */
+    /** The longest error that an item keeps. */
+    public static final int ERROR_CHARACTERS = 512;
+
+    /** The most items that one client holds. */
     public static final int CLAIMS_PER_CLIENT = 16_384;
 
     public static final long LEASE_MICROS_MAX = HOUR_MICROS;

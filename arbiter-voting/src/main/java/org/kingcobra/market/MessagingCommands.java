@@ -124,13 +124,32 @@ public final class MessagingCommands {
      * @param queue the queue's name
      * @param most the most items to lease
      * @param lease the length of the lease
+     * @param skipsSuspects whether to leave the {@linkplain ClaimedItems#isSuspect suspect} items to others
+     * @param afterNumber the claim passes over the items up to this one that have come back, unless no other item is ready
      */
-    public record ClaimItems(String queue, int most, Duration lease) implements Command<ClaimedItems> {
+    public record ClaimItems(
+            String queue,
+            int most,
+            Duration lease,
+            @Since(3) @Omittable boolean skipsSuspects,
+            @Since(3) @Omittable long afterNumber)
+            implements Command<ClaimedItems> {
         /** Checks the values against the {@link MarketLimits}. */
         public ClaimItems {
             MarketArguments.name("queue", queue);
             MarketArguments.count("items", most, MarketLimits.BATCH_ITEMS);
             MarketArguments.lease(TimeUnit.MICROSECONDS.convert(lease));
+        }
+
+        /**
+         * Leases the first ready items of any kind.
+         *
+         * @param queue the queue's name
+         * @param most the most items to lease
+         * @param lease the length of the lease
+         */
+        public ClaimItems(String queue, int most, Duration lease) {
+            this(queue, most, lease, /* skipsSuspects= */ false, 0);
         }
     }
 
@@ -138,22 +157,53 @@ public final class MessagingCommands {
      * Leased items, in their order of arrival. A batch ends early once it holds {@link MarketLimits#PAGE_BYTES}.
      *
      * @param items the leased items
-     * @param hasMore whether further items are ready. Otherwise {@link MarketEvents.ItemsReady} announces the next one
+     * @param hasMore whether further items are ready for such a claim. Otherwise {@link MarketEvents.ItemsReady} announces the next one
      * @param isSuspect whether the only item has used half of its deliveries, and its last lease has expired. It may crash a worker,
-     *     so handle it while you hold no other item
+     *     so hold no other suspect item meanwhile
+     * @param token the fencing token of these deliveries. A command that names it has no effect on another delivery of the same item
      */
-    public record ClaimedItems(List<QueueItem> items, boolean hasMore, boolean isSuspect) {}
+    public record ClaimedItems(
+            List<QueueItem> items,
+            boolean hasMore,
+            boolean isSuspect,
+            @Since(3) long token) {
+        /**
+         * A batch without a token.
+         *
+         * @param items the leased items
+         * @param hasMore whether further items are ready
+         * @param isSuspect whether the only item may crash a worker
+         */
+        public ClaimedItems(List<QueueItem> items, boolean hasMore, boolean isSuspect) {
+            this(items, hasMore, isSuspect, 0);
+        }
+    }
 
     /**
      * Removes items that the client holds. It answers with the numbers that the client does not hold, as after the end of their lease.
      *
      * @param queue the queue's name
      * @param numbers the numbers of 1 to {@link MarketLimits#BATCH_ITEMS} items
+     * @param tokens the {@linkplain ClaimedItems#token token} of each item's delivery; empty for any delivery to the client's key
      */
-    public record AcknowledgeItems(String queue, List<Long> numbers) implements Command<List<Long>> {
+    public record AcknowledgeItems(
+            String queue,
+            List<Long> numbers,
+            @Since(3) @Omittable List<Long> tokens) implements Command<List<Long>> {
         /** Checks the values against the {@link MarketLimits}. */
         public AcknowledgeItems {
             numbers = batch(queue, numbers);
+            tokens = tokensOf(numbers, tokens);
+        }
+
+        /**
+         * Names no tokens.
+         *
+         * @param queue the queue's name
+         * @param numbers the numbers of the items
+         */
+        public AcknowledgeItems(String queue, List<Long> numbers) {
+            this(queue, numbers, List.of());
         }
     }
 
@@ -163,12 +213,29 @@ public final class MessagingCommands {
      * @param queue the queue's name
      * @param numbers the numbers of 1 to {@link MarketLimits#BATCH_ITEMS} items
      * @param lease the length of the lease
+     * @param tokens as in {@link GiveBackItems}, but without them the command skips only an item whose lease it would shorten
      */
-    public record ExtendLeases(String queue, List<Long> numbers, Duration lease) implements Command<List<Long>> {
+    public record ExtendLeases(
+            String queue,
+            List<Long> numbers,
+            Duration lease,
+            @Since(3) @Omittable List<Long> tokens) implements Command<List<Long>> {
         /** Checks the values against the {@link MarketLimits}. */
         public ExtendLeases {
             numbers = batch(queue, numbers);
+            tokens = tokensOf(numbers, tokens);
             MarketArguments.lease(TimeUnit.MICROSECONDS.convert(lease));
+        }
+
+        /**
+         * Names no tokens.
+         *
+         * @param queue the queue's name
+         * @param numbers the numbers of the items
+         * @param lease the length of the lease
+         */
+        public ExtendLeases(String queue, List<Long> numbers, Duration lease) {
+            this(queue, numbers, lease, List.of());
         }
     }
 
@@ -179,14 +246,41 @@ public final class MessagingCommands {
      * @param queue the queue's name
      * @param numbers the numbers of 1 to {@link MarketLimits#BATCH_ITEMS} items
      * @param delay how long the items wait before their next delivery
+     * @param tokens as in {@link GiveBackItems}
+     * @param error why the deliveries have failed, in at most {@link MarketLimits#ERROR_CHARACTERS} characters, or an empty string
+     * @param isUncounted whether the worker is at fault, as when its database is down, so that these deliveries do not count
      */
-    public record RetryItems(String queue, List<Long> numbers, Duration delay) implements Command<List<Long>> {
+    public record RetryItems(
+            String queue,
+            List<Long> numbers,
+            Duration delay,
+            @Since(3) @Omittable List<Long> tokens,
+            @Since(3) @Omittable String error,
+            @Since(3) @Omittable boolean isUncounted)
+            implements Command<List<Long>> {
         /** Checks the values against the {@link MarketLimits}. */
         public RetryItems {
             numbers = batch(queue, numbers);
+            tokens = tokensOf(numbers, tokens);
             if (!delay.isZero()) {
                 MarketArguments.lease(TimeUnit.MICROSECONDS.convert(delay));
             }
+            checkArgument(
+                    error.length() <= MarketLimits.ERROR_CHARACTERS,
+                    "expected an error of at most %s characters, got %s",
+                    MarketLimits.ERROR_CHARACTERS,
+                    error.length());
+        }
+
+        /**
+         * Names no tokens and no error.
+         *
+         * @param queue the queue's name
+         * @param numbers the numbers of the items
+         * @param delay how long the items wait before their next delivery
+         */
+        public RetryItems(String queue, List<Long> numbers, Duration delay) {
+            this(queue, numbers, delay, List.of(), "", /* isUncounted= */ false);
         }
     }
 
@@ -195,13 +289,50 @@ public final class MessagingCommands {
      *
      * @param queue the queue's name
      * @param numbers the numbers of 1 to {@link MarketLimits#BATCH_ITEMS} items
+     * @param tokens the {@linkplain ClaimedItems#token token} of each item's delivery. If it is empty, the command skips an item whose
+     *     earlier lease to the same key has expired, because it may come from that late worker
      */
-    public record GiveBackItems(String queue, List<Long> numbers) implements Command<List<Long>> {
+    public record GiveBackItems(
+            String queue,
+            List<Long> numbers,
+            @Since(3) @Omittable List<Long> tokens) implements Command<List<Long>> {
         /** Checks the values against the {@link MarketLimits}. */
         public GiveBackItems {
             numbers = batch(queue, numbers);
+            tokens = tokensOf(numbers, tokens);
+        }
+
+        /**
+         * Names no tokens.
+         *
+         * @param queue the queue's name
+         * @param numbers the numbers of the items
+         */
+        public GiveBackItems(String queue, List<Long> numbers) {
+            this(queue, numbers, List.of());
         }
     }
+
+    /**
+     * Fetches the next dead letters like {@link ListDeadLetters}, each with its last error.
+     *
+     * @param queue the queue's name
+     * @param afterNumber the number of the last dead letter of the previous page; 0 for the first page
+     */
+    public record FetchDeadLetters(String queue, long afterNumber) implements Command<List<DeadLetter>> {
+        /** Checks the values against the {@link MarketLimits}. */
+        public FetchDeadLetters {
+            MarketArguments.name("queue", queue);
+        }
+    }
+
+    /**
+     * An item that has used all its deliveries.
+     *
+     * @param item the item
+     * @param lastError the last error that a worker has reported; empty if none has, as when each of them has crashed
+     */
+    public record DeadLetter(QueueItem item, Optional<String> lastError) {}
 
     /**
      * Asks for the next dead letters, within the limits of a batch. The list has ended when an answer is empty. Only the owner and the
@@ -355,6 +486,15 @@ public final class MessagingCommands {
         MarketArguments.name("queue", queue);
         MarketArguments.count("items", numbers.size(), MarketLimits.BATCH_ITEMS);
         return List.copyOf(numbers);
+    }
+
+    private static List<Long> tokensOf(List<Long> numbers, List<Long> tokens) {
+        checkArgument(
+                tokens.isEmpty() || tokens.size() == numbers.size(),
+                "expected a token for each of the %s items, got %s",
+                numbers.size(),
+                tokens.size());
+        return List.copyOf(tokens);
     }
 
     static void checkBody(ByteString body) {

@@ -2,6 +2,7 @@ package org.kingcobra.market;
 
 import com.google.common.collect.Iterators;
 import com.google.common.math.IntMath;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -13,12 +14,15 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.market.MarketCommands.QueueItem;
+import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ClaimedItems;
+import org.kingcobra.market.MessagingCommands.DeadLetter;
 import org.kingcobra.market.MessagingCommands.QueueBacklog;
 
 /**
@@ -28,10 +32,11 @@ import org.kingcobra.market.MessagingCommands.QueueBacklog;
  *
  * <ul>
  *   <li>An item from the queue's <em>cursor</em> on was never claimed, and has no further entry.
- *   <li>An item before the cursor is in exactly one of the maps of leased, returned and dead items.
+ *   <li>An item before the cursor is in exactly one of the maps of leased, returned, suspect and dead items. An item that
+ *       waits for a retry counts as leased.
  * </ul>
  *
- * <p>An item and the entry of a returned or dead item are charged to its sender. Keys begin with an id that no later queue of the same
+ * <p>An item and the entry of an item that nobody holds are charged to its sender. Keys begin with an id that no later queue of the same
  * name shares, so a deleted queue's items can be removed gradually.
  */
 final class QueueStore {
@@ -42,10 +47,58 @@ final class QueueStore {
     /** @param arrivalMicros agreed time; 0 if the group had none yet */
     private record StoredItem(ClientId publisher, long arrivalMicros, ByteString body) {}
 
-    /** The deliveries of an item so far. It repeats the publisher, so that a change of state need not read the body. */
-    record Delivery(long number, ClientId publisher, int count, boolean isSuspect) {
+    /**
+     * The deliveries of an item so far. It repeats the publisher, so that a change of state need not read the body.
+     *
+     * @param token identifies the last delivery; 0 before release 3
+     * @param lateKeys the last few keys whose leases have expired. Their workers may still send commands
+     * @param error the last one that a worker has reported, or an empty string
+     */
+    record Delivery(
+            long number,
+            ClientId publisher,
+            int count,
+            boolean isSuspect,
+            @Since(3) long token,
+            @Since(3) List<ClientId> lateKeys,
+            @Since(3) String error) {
+        private static final int LATE_KEYS_MAX = 4;
+
+        static Delivery of(long number, ClientId publisher, int count) {
+            return new Delivery(number, publisher, count, /* isSuspect= */ false, 0, List.of(), "");
+        }
+
+        Delivery next(long nextToken) {
+            return new Delivery(
+                    number, publisher, IntMath.saturatedAdd(count, 1), isSuspect, nextToken, lateKeys, error);
+        }
+
         Delivery untried() {
-            return new Delivery(number, publisher, count - 1, /* isSuspect= */ false);
+            return new Delivery(number, publisher, count - 1, isSuspect, token, lateKeys, error);
+        }
+
+        Delivery revived() {
+            return new Delivery(number, publisher, 0, /* isSuspect= */ false, token, lateKeys, "");
+        }
+
+        /** The worker has survived the item. */
+        Delivery failed(String reason) {
+            return new Delivery(
+                    number,
+                    publisher,
+                    count,
+                    /* isSuspect= */ false,
+                    token,
+                    lateKeys,
+                    reason.isEmpty() ? error : reason);
+        }
+
+        Delivery expired(ClientId claimant, int deliveriesMax) {
+            List<ClientId> keys = Stream.concat(
+                            Stream.of(claimant), lateKeys.stream().filter(key -> !key.equals(claimant)))
+                    .limit(LATE_KEYS_MAX)
+                    .toList();
+            return new Delivery(number, publisher, count, 2L * count >= deliveriesMax, token, keys, error);
         }
     }
 
@@ -54,8 +107,13 @@ final class QueueStore {
 
     record QueueRules(int capacity, int deliveriesMax) {}
 
-    /** The ready items include the returned ones. */
-    private record ItemCounts(long ready, long returned, long leased, long dead) {}
+    /** The ready items include the returned and the suspect ones. */
+    private record ItemCounts(
+            long ready,
+            long returned,
+            long leased,
+            long dead,
+            @Since(3) long suspects) {}
 
     private record QueueState(
             long id,
@@ -82,6 +140,7 @@ final class QueueStore {
     private final ServiceMap<ItemKey, StoredItem> items;
     private final ServiceMap<ItemKey, LeasedItem> leasedItems;
     private final ServiceMap<ItemKey, Delivery> returnedItems;
+    private final ServiceMap<ItemKey, Delivery> suspectItems;
     private final ServiceMap<ItemKey, Delivery> deadItems;
 
     QueueStore(Definition market) {
@@ -91,6 +150,7 @@ final class QueueStore {
         items = service.map("items", ItemKey.class, StoredItem.class);
         leasedItems = service.map("leased-items", ItemKey.class, LeasedItem.class);
         returnedItems = service.map("returned-items", ItemKey.class, Delivery.class);
+        suspectItems = market.since(3).map("suspect-items", ItemKey.class, Delivery.class);
         deadItems = service.map("dead-items", ItemKey.class, Delivery.class);
         service.timer(QueueCleanup.class, this::clean);
     }
@@ -100,8 +160,8 @@ final class QueueStore {
         QueueRank rank =
                 new QueueRank(service.accountOf(owner), !isOfStaff(owner), /* hasNoDeadLetter= */ true, NO_ITEM, name);
         QueueRules rules = new QueueRules(capacity, MarketLimits.DEFAULT_DELIVERIES);
-        QueueState state =
-                new QueueState(call.nextId(), owner, rules, firstNumber, firstNumber, new ItemCounts(0, 0, 0, 0), rank);
+        QueueState state = new QueueState(
+                call.nextId(), owner, rules, firstNumber, firstNumber, new ItemCounts(0, 0, 0, 0, 0), rank);
         states.put(name, state);
         list(rank);
         return new OpenQueue(state);
@@ -152,6 +212,7 @@ final class QueueStore {
             }
             budget.count(items.remove(key).orElseThrow().body);
             returnedItems.remove(key);
+            suspectItems.remove(key);
             deadItems.remove(key);
         }
     }
@@ -168,6 +229,7 @@ final class QueueStore {
         private long cursor;
         private long ready;
         private long returned;
+        private long suspects;
         private long leased;
         private long dead;
         /** Empty once the oldest item may have changed. */
@@ -180,6 +242,7 @@ final class QueueStore {
             cursor = state.cursor;
             ready = state.counts.ready;
             returned = state.counts.returned;
+            suspects = state.counts.suspects;
             leased = state.counts.leased;
             dead = state.counts.dead;
             oldestMicros = Optional.of(state.rank.oldestMicros);
@@ -205,8 +268,8 @@ final class QueueStore {
             rules = changed;
         }
 
-        boolean hasReadyItems() {
-            return ready > 0;
+        boolean hasItemsFor(ClaimItems claim) {
+            return ready > (claim.skipsSuspects() ? suspects : 0);
         }
 
         int freeItems() {
@@ -235,44 +298,78 @@ final class QueueStore {
             StoredItem stored = new StoredItem(item.publisher(), call.advanced().nowMicros(), item.body());
             MarketService.onAccountOf(item.publisher(), call, () -> items.put(key(item.number()), stored));
             oldestMicros = Optional.empty();
-            return new Delivery(item.number(), item.publisher(), item.deliveries(), /* isSuspect= */ false);
+            return Delivery.of(item.number(), item.publisher(), item.deliveries());
         }
 
-        /** Leases the first ready items to a claim. A suspect item gets a claim of its own, so that a crash costs no other item a delivery. */
-        ClaimedItems take(long claim, int most) {
+        /** Leases the first ready items to a claim, whose id is their token. A suspect item gets a claim of its own. */
+        ClaimedItems take(long claim, ClaimItems wanted, int most, Invocation call) {
             PageBudget budget = PageBudget.ofAnswer(most);
             List<QueueItem> taken = new ArrayList<>();
+            ItemKey after = key(hasItemsAfter(wanted) ? wanted.afterNumber() : 0);
+            long suspect = wanted.skipsSuspects() || suspects == 0 ? NO_ITEM : firstAfter(suspectItems, after);
             Iterator<Delivery> again =
-                    returnedItems.withPrefix(before.id).values().iterator();
-            while (returned > 0 && budget.hasRoom()) {
+                    returnedItems.after(after).before(key(suspect)).values().iterator();
+            while (returned > 0 && budget.hasRoom() && again.hasNext()) {
                 Delivery last = again.next();
-                if (last.isSuspect && !taken.isEmpty()) {
-                    return new ClaimedItems(taken, /* hasMore= */ true, /* isSuspect= */ false);
-                }
                 returnedItems.remove(key(last.number));
                 returned--;
-                StoredItem item = items.get(key(last.number)).orElseThrow();
-                budget.count(item.body);
-                taken.add(deliver(claim, last.number, item, last.count));
-                if (last.isSuspect) {
-                    return new ClaimedItems(taken, ready > 0, /* isSuspect= */ true);
+                if (last.isSuspect) { // Release 2 has stored it here.
+                    ready--;
+                    putBack(last, call);
+                    suspect = last.number;
+                    break;
                 }
+                taken.add(deliverAgain(claim, last));
+                budget.count(taken.getLast().body());
             }
-            if (ready > 0) {
+            if (suspect != NO_ITEM) {
+                boolean isSuspect = taken.isEmpty() && !wanted.skipsSuspects();
+                if (isSuspect) {
+                    suspects--;
+                    taken.add(deliverAgain(
+                            claim, suspectItems.remove(key(suspect)).orElseThrow()));
+                }
+                return new ClaimedItems(taken, hasItemsFor(wanted), isSuspect, claim);
+            }
+
+            if (ready > returned + suspects) {
                 for (var fresh :
                         budget.take(itemsFrom(before.id, cursor).entries().iterator(), each -> each.getValue().body)) {
-                    taken.add(deliver(claim, fresh.getKey().number, fresh.getValue(), 0));
-                    cursor = fresh.getKey().number + 1;
+                    long number = fresh.getKey().number;
+                    taken.add(
+                            deliver(claim, Delivery.of(number, fresh.getValue().publisher, 0), fresh.getValue().body));
+                    cursor = number + 1;
                 }
             }
-            return new ClaimedItems(taken, ready > 0, /* isSuspect= */ false);
+            return new ClaimedItems(taken, hasItemsFor(wanted), /* isSuspect= */ false, claim);
         }
 
-        private QueueItem deliver(long claim, long number, StoredItem item, int earlier) {
-            int count = IntMath.saturatedAdd(earlier, 1);
+        private boolean hasItemsAfter(ClaimItems wanted) {
+            ItemKey after = key(wanted.afterNumber());
+            return after.number > 0
+                    && (ready > returned + suspects
+                            || firstAfter(returnedItems, after) != NO_ITEM
+                            || (!wanted.skipsSuspects() && firstAfter(suspectItems, after) != NO_ITEM));
+        }
+
+        private long firstAfter(ServiceMap<ItemKey, ?> map, ItemKey after) {
+            return map.withPrefix(before.id)
+                    .after(after)
+                    .keys()
+                    .findFirst()
+                    .map(ItemKey::number)
+                    .orElse(NO_ITEM);
+        }
+
+        private QueueItem deliverAgain(long claim, Delivery last) {
+            return deliver(claim, last, items.get(key(last.number)).orElseThrow().body);
+        }
+
+        private QueueItem deliver(long claim, Delivery last, ByteString body) {
+            Delivery next = last.next(claim);
             ready--;
-            lease(claim, new Delivery(number, item.publisher, count, /* isSuspect= */ false));
-            return new QueueItem(number, item.publisher, count, item.body);
+            lease(claim, next);
+            return new QueueItem(next.number, next.publisher, next.count, body);
         }
 
         void lease(long claim, Delivery delivery) {
@@ -301,39 +398,49 @@ final class QueueStore {
         }
 
         /** Ends a delivery without success. The item is ready again, or becomes a dead letter. */
-        void fail(Delivery delivery, boolean hasExpired, Invocation call) {
+        void fail(Delivery delivery, Invocation call) {
             if (isLast(delivery)) {
                 MarketService.onAccountOf(
                         delivery.publisher, call, () -> deadItems.put(key(delivery.number), delivery));
                 oldestMicros = Optional.empty();
                 dead++;
             } else {
-                boolean isSuspect = hasExpired && 2L * delivery.count >= rules.deliveriesMax;
-                putBack(new Delivery(delivery.number, delivery.publisher, delivery.count, isSuspect), call);
+                putBack(delivery, call);
             }
         }
 
         /** The publisher pays for the entry, or it could fill the quota of a worker whose claims expire. */
         void putBack(Delivery delivery, Invocation call) {
-            MarketService.onAccountOf(
-                    delivery.publisher, call, () -> returnedItems.put(key(delivery.number), delivery));
+            ServiceMap<ItemKey, Delivery> place = delivery.isSuspect ? suspectItems : returnedItems;
+            MarketService.onAccountOf(delivery.publisher, call, () -> place.put(key(delivery.number), delivery));
             ready++;
-            returned++;
+            if (delivery.isSuspect) {
+                suspects++;
+            } else {
+                returned++;
+            }
         }
 
-        List<QueueItem> deadLetters(long afterNumber) {
+        List<DeadLetter> deadLetters(long afterNumber) {
             Iterator<Delivery> letters = deadItems
                     .withPrefix(before.id)
                     .after(key(afterNumber))
                     .values()
                     .iterator();
             return PageBudget.ofAnswer(MarketLimits.BATCH_ITEMS)
-                    .take(Iterators.transform(letters, this::itemOf), QueueItem::body);
+                    .take(
+                            Iterators.transform(letters, this::letterOf),
+                            letter -> letter.item()
+                                    .body()
+                                    .concat(ByteString.copyFromUtf8(
+                                            letter.lastError().orElse(""))));
         }
 
-        private QueueItem itemOf(Delivery delivery) {
+        private DeadLetter letterOf(Delivery delivery) {
             ByteString body = items.get(key(delivery.number)).orElseThrow().body;
-            return new QueueItem(delivery.number, delivery.publisher, delivery.count, body);
+            return new DeadLetter(
+                    new QueueItem(delivery.number, delivery.publisher, delivery.count, body),
+                    Optional.of(delivery.error).filter(error -> !error.isEmpty()));
         }
 
         /** If the item is a dead letter, the caller must remove it or put it back. It then has no deliveries. */
@@ -341,7 +448,7 @@ final class QueueStore {
             Optional<Delivery> letter = deadItems.remove(key(number));
             dead -= letter.isPresent() ? 1 : 0;
             oldestMicros = Optional.empty();
-            return letter.map(last -> new Delivery(number, last.publisher, 0, /* isSuspect= */ false));
+            return letter.map(Delivery::revived);
         }
 
         QueueBacklog backlog() {
@@ -353,13 +460,15 @@ final class QueueStore {
 
         /** No item before this number is ready or leased. */
         private long firstOpenNumber() {
-            return Math.min(cursor, Math.min(firstIn(leasedItems, leased), firstIn(returnedItems, returned)));
+            return Longs.min(
+                    cursor,
+                    firstIn(leasedItems, leased),
+                    firstIn(returnedItems, returned),
+                    firstIn(suspectItems, suspects));
         }
 
         private long firstIn(ServiceMap<ItemKey, ?> map, long count) {
-            return count == 0
-                    ? NO_ITEM
-                    : map.withPrefix(before.id).keys().findFirst().orElseThrow().number;
+            return count == 0 ? NO_ITEM : firstAfter(map, key(0));
         }
 
         private long findOldestMicros() {
@@ -372,7 +481,7 @@ final class QueueStore {
                             .arrivalMicros;
         }
 
-        /** Writes the queue's record, for which its owner pays. It wakes the workers if the queue had no ready item. */
+        /** Writes the queue's record, for which its owner pays. It wakes the workers if one of them had nothing to claim. */
         void save(Invocation call) {
             QueueRank rank = new QueueRank(
                     service.accountOf(before.owner),
@@ -380,7 +489,7 @@ final class QueueStore {
                     dead == 0,
                     oldestMicros.orElseGet(this::findOldestMicros),
                     name());
-            ItemCounts counts = new ItemCounts(ready, returned, leased, dead);
+            ItemCounts counts = new ItemCounts(ready, returned, leased, dead, suspects);
             MarketService.onAccountOf(before.owner, call, () -> {
                 states.put(name(), new QueueState(before.id, before.owner, rules, nextNumber, cursor, counts, rank));
                 if (!rank.equals(before.rank)) {
@@ -388,7 +497,8 @@ final class QueueStore {
                     list(rank);
                 }
             });
-            if (before.counts.ready == 0 && ready > 0) {
+            if ((before.counts.ready == 0 && ready > 0)
+                    || (before.counts.ready == before.counts.suspects && ready > suspects)) {
                 call.advanced().publishToClients(name(), new MarketEvents.ItemsReady(name()));
             }
         }

@@ -47,6 +47,7 @@ import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
 import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MessagingCommands.FetchDeadLetters;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
 import org.kingcobra.market.MessagingCommands.GrantRight;
 import org.kingcobra.market.MessagingCommands.Grantee;
@@ -160,6 +161,7 @@ final class GoldenCommands {
                 .put("retry-items", new RetryItems("work", numbers, minute))
                 .put("give-back-items", new GiveBackItems("work", numbers))
                 .put("dead-letters", new ListDeadLetters("work", 3))
+                .put("fetch-dead-letters", new FetchDeadLetters("work", 3))
                 .put("requeue-dead-letters", new RequeueDeadLetters("work", numbers))
                 .put("discard-dead-letters", new DiscardDeadLetters("work", numbers))
                 .put("look-up-queue", new LookUpQueue("work"))

@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.request.NamedRequest;
@@ -54,13 +56,14 @@ class GoldenCommandsTest {
     }
 
     /** Their types have gained fields since, so they have other hashes today. */
-    @Test
-    void theTradeCommandsOfRelease1AreUnderstood() throws IOException {
-        Map<String, ByteString> released = Resources.readLines(
-                        Resources.getResource(GoldenCommandsTest.class, "trade-commands-1.txt"), StandardCharsets.UTF_8)
-                .stream()
-                .map(line -> line.split(" ", 2))
-                .collect(Collectors.toMap(words -> words[0], words -> ByteString.fromHex(words[1])));
+    @ParameterizedTest
+    @ValueSource(strings = {"trade-commands-1.txt", "messaging-commands-2.txt"})
+    void theCommandsOfEarlierReleasesAreUnderstood(String file) throws IOException {
+        Map<String, ByteString> released =
+                Resources.readLines(Resources.getResource(GoldenCommandsTest.class, file), StandardCharsets.UTF_8)
+                        .stream()
+                        .map(line -> line.split(" ", 2))
+                        .collect(Collectors.toMap(words -> words[0], words -> ByteString.fromHex(words[1])));
         assertFalse(released.isEmpty());
         assertUnderstood(released);
     }

@@ -36,8 +36,10 @@ import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ClaimedItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.DeadLetter;
 import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MessagingCommands.FetchDeadLetters;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListQueues;
@@ -165,6 +167,77 @@ class QueueTest {
                 List.of(new QueueItem(3, BELLA.id(), 1, bytes("x")), new QueueItem(5, BELLA.id(), 1, bytes("x"))),
                 bella.call(new ClaimItems("work", 9, LEASE)).items());
         assertEquals(4, bella.call(new LookUpQueue("work")).claimed());
+    }
+
+    @Test
+    void aCommandOfAnEarlierDeliveryHasNoEffectOnALaterOneOfTheSameKey() {
+        fill(1);
+        List<Long> first = List.of(1L);
+        List<Long> late = List.of(boris.call(new ClaimItems("work", 1, LEASE)).token());
+        bench.harness.advance(LEASE);
+        List<Long> valid = List.of(boris.call(new ClaimItems("work", 1, LEASE)).token());
+
+        assertEquals(first, boris.call(new RetryItems("work", first, LEASE, late, "", /* isUncounted= */ false)));
+        assertEquals(first, boris.call(new GiveBackItems("work", first, late)));
+        assertEquals(first, boris.call(new ExtendLeases("work", first, Duration.ofNanos(1_000), late)));
+        assertEquals(first, boris.call(new AcknowledgeItems("work", first, late)));
+        assertEquals(first, boris.call(new RetryItems("work", first, LEASE)), "it may come from the late worker");
+        assertEquals(first, boris.call(new GiveBackItems("work", first)));
+        assertEquals(first, bella.call(new AcknowledgeItems("work", first, valid)), "a token is no right");
+
+        assertEquals(List.of(), boris.call(new ExtendLeases("work", first, LEASE, valid)));
+        assertEquals(List.of(), boris.call(new AcknowledgeItems("work", first, valid)));
+        assertThrows(IllegalArgumentException.class, () -> new AcknowledgeItems("work", List.of(1L, 2L), valid));
+    }
+
+    @Test
+    void aLateExtensionWithoutATokenCannotShortenALaterLease() {
+        fill(1);
+        claimAll();
+        bench.harness.advance(LEASE);
+        claimAll();
+        boris.call(new ExtendLeases("work", List.of(1L), Duration.ofSeconds(1)));
+        bench.harness.advance(Duration.ofSeconds(2));
+        assertEquals(List.of(), boris.call(new AcknowledgeItems("work", List.of(1L))));
+    }
+
+    @Test
+    void aRequeuedDeadLetterRepeatsItsDeliveriesButNotItsToken() {
+        fill(1);
+        bella.call(new ConfigureQueue("work", Optional.empty(), Optional.of(1)));
+        ClaimedItems late = boris.call(new ClaimItems("work", 1, LEASE));
+        bench.harness.advance(LEASE);
+        bella.call(new RequeueDeadLetters("work", List.of(1L)));
+        assertEquals(late.items(), boris.call(new ClaimItems("work", 1, LEASE)).items());
+        assertEquals(List.of(1L), boris.call(new GiveBackItems("work", List.of(1L), List.of(late.token()))));
+    }
+
+    @Test
+    @Tag("full")
+    void itemsThatWaitForARetryCountForNoWorker() {
+        fill(MarketLimits.CLAIMS_PER_CLIENT + 1);
+        for (int i = 0; i < MarketLimits.CLAIMS_PER_CLIENT / MarketLimits.BATCH_ITEMS; i++) {
+            boris.call(new RetryItems("work", claimAll(), LEASE));
+        }
+        assertEquals(1, claimAll().size());
+    }
+
+    @Test
+    void aDeadLetterKeepsTheLastReportedError() {
+        fill(2);
+        bella.call(new ConfigureQueue("work", Optional.empty(), Optional.of(2)));
+        claimAll();
+        boris.call(new RetryItems("work", List.of(1L), Duration.ZERO, List.of(), "no paper", /* isUncounted= */ false));
+        for (int i = 0; i < 3; i++) {
+            claimAll();
+            bench.harness.advance(LEASE);
+        }
+        assertEquals(
+                List.of(Optional.of("no paper"), Optional.empty()),
+                bella.call(new FetchDeadLetters("work", 0)).stream()
+                        .map(DeadLetter::lastError)
+                        .toList());
+        bench.refused(MarketStatus.NOT_THE_OWNER, () -> boris.submit(new FetchDeadLetters("work", 0)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.kingcobra.market;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
@@ -22,6 +23,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.market.MarketCommands.ClaimItem;
 import org.kingcobra.market.MarketCommands.CreateQueue;
 import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.Enqueue;
@@ -70,6 +72,29 @@ class WorkerIT {
             assertEquals(items, handled.elementSet().size());
             assertEquals(items, handled.size());
             assertEquals(0, client.call(new LookUpQueue("work")).depth());
+        }
+    }
+
+    @Test
+    void anInterruptOfCloseReachesTheHandlerAndItsItemGoesBack() throws InterruptedException {
+        CountDownLatch hasBegun = new CountDownLatch(1);
+        try (ReplicaGroup group = group()) {
+            Client client = group.client(Identities.generate());
+            client.call(new CreateQueue("work"));
+            client.call(new Enqueue("work", MarketBench.bytes("x")));
+            Worker worker = Worker.start(client, "work", 1, _ -> {
+                hasBegun.countDown();
+                try {
+                    new CountDownLatch(1).await();
+                } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt(); // It returns, but has not done its work.
+                }
+            });
+            hasBegun.await();
+            Thread.currentThread().interrupt();
+            worker.close();
+            assertTrue(Thread.interrupted());
+            assertEquals(1, client.call(new ClaimItem("work", 1)).item().deliveries());
         }
     }
 

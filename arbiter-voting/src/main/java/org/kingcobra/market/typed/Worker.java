@@ -2,14 +2,10 @@ package org.kingcobra.market.typed;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.market.MarketCommands.QueueItem;
@@ -26,7 +22,8 @@ import org.kingcobra.market.MessagingCommands.GiveBackItems;
  * }</pre>
  *
  * <p>A worker waits without polling, claims and acknowledges in batches, and extends its leases while a handler runs. It outlasts an
- * outage of the group. Delivery is at least once: after a crash, an item that was handled can come again. This class is thread-safe.
+ * outage of the group. Delivery is at least once: after a crash, an item that was handled can come again. While every item fails, it
+ * slows down, and the items keep their deliveries. This class is thread-safe.
  */
 public final class Worker implements AutoCloseable {
     /** The work for one item. */
@@ -35,7 +32,7 @@ public final class Worker implements AutoCloseable {
         /**
          * Handles an item, and may block. The worker acknowledges the item when this returns.
          *
-         * @throws Exception to give the item back. It comes again after a second, which doubles with each delivery up to 256 seconds
+         * @throws Exception to fail this delivery. The item comes again after one of the {@link Options#retryDelays}
          */
         void handle(QueueItem item) throws Exception;
     }
@@ -45,12 +42,23 @@ public final class Worker implements AutoCloseable {
      *
      * @param handlers the most items that it handles at once, from 1 to 1,024. Only a single handler begins them in order
      * @param lease how long its items stay away from other workers after it has crashed, from three seconds to an hour
+     * @param runTimeMax after this time a handler is interrupted, and its delivery has failed. It is from a second to a year
+     * @param retryDelays how long an item waits after its first, second and further failed deliveries, each up to an hour. The last
+     *     delay repeats
      */
-    public record Options(int handlers, Duration lease) {
+    public record Options(int handlers, Duration lease, Duration runTimeMax, List<Duration> retryDelays) {
         private static final int HANDLERS_MAX = 1_024;
-        private static final Duration LEASE_MIN = WorkerLoop.TICK.multipliedBy(3);
+        private static final Duration LEASE_MIN = ConsumerLoop.TICK.multipliedBy(3);
+        private static final Duration RUN_TIME_MAX = Duration.ofDays(365);
+
+        /** They add up to 17 minutes, so even a single item outlasts a short outage of the handler's database. */
+        private static final List<Duration> DELAYS = LongStream.of(1, 2, 4, 8, 16, 32, 64, 300, 600)
+                .mapToObj(Duration::ofSeconds)
+                .toList();
 
         public Options {
+            retryDelays = List.copyOf(retryDelays);
+
             checkArgument(
                     handlers >= 1 && handlers <= HANDLERS_MAX,
                     "expected 1 to %s handlers, got %s",
@@ -61,35 +69,48 @@ public final class Worker implements AutoCloseable {
                             && TimeUnit.MICROSECONDS.convert(lease) <= MarketLimits.LEASE_MICROS_MAX,
                     "expected a lease from three seconds to an hour, got %s",
                     lease);
+            checkArgument(
+                    runTimeMax.compareTo(ConsumerLoop.TICK) >= 0 && runTimeMax.compareTo(RUN_TIME_MAX) <= 0,
+                    "expected a run time from a second to a year, got %s",
+                    runTimeMax);
+            checkArgument(
+                    !retryDelays.isEmpty() && retryDelays.stream().allMatch(Options::isDelay),
+                    "expected one or more retry delays of zero, or from a millisecond to an hour, got %s",
+                    retryDelays);
         }
 
-        /** Has leases of 30 seconds. */
+        private static boolean isDelay(Duration delay) {
+            long micros = TimeUnit.MICROSECONDS.convert(delay);
+            return delay.isZero()
+                    || (micros >= TimeUnit.MILLISECONDS.toMicros(1) && micros <= MarketLimits.LEASE_MICROS_MAX);
+        }
+
+        /** Lets a handler run for an hour. The retry delays double from a second to 64 seconds, and are then five and ten minutes. */
+        public Options(int handlers, Duration lease) {
+            this(handlers, lease, Duration.ofHours(1), DELAYS);
+        }
+
+        /** Also has leases of 30 seconds. */
         public Options(int handlers) {
             this(handlers, Duration.ofSeconds(30));
         }
+
+        /** The same options with another longest run time. */
+        public Options withRunTimeMax(Duration time) {
+            return new Options(handlers, lease, time, retryDelays);
+        }
+
+        /** The same options with other retry delays. */
+        public Options withRetryDelays(Duration... delays) {
+            return new Options(handlers, lease, runTimeMax, List.of(delays));
+        }
     }
 
-    private final ExecutorService handlers;
-    private final ScheduledExecutorService ticker;
+    private final ConsumerThreads threads = new ConsumerThreads("kingcobra-worker");
     private final WorkerLoop loop;
-    private final ThreadLocal<Boolean> isHandler = ThreadLocal.withInitial(() -> false);
 
     private Worker(Client client, String queue, Options options, Handler handler) {
-        ThreadFactory threads = new ThreadFactoryBuilder()
-                .setDaemon(false)
-                .setNameFormat("kingcobra-worker-%d")
-                .build();
-        handlers = Executors.newFixedThreadPool(options.handlers(), threads);
-        ticker = Executors.newSingleThreadScheduledExecutor(threads);
-        loop = new WorkerLoop(
-                client,
-                queue,
-                options,
-                item -> {
-                    isHandler.set(true);
-                    handler.handle(item);
-                },
-                handlers);
+        loop = new WorkerLoop(client, queue, options, handler, threads);
     }
 
     /** Starts a worker that runs this many handlers at once. It throws like {@link #start(Client, String, Options, Handler)}. */
@@ -108,25 +129,19 @@ public final class Worker implements AutoCloseable {
         var _ = client.call(new GiveBackItems(queue, List.of(0L)));
         Worker worker = new Worker(client, queue, options, handler);
         worker.loop.start();
-        long millis = WorkerLoop.TICK.toMillis();
-        var unusedTicks =
-                worker.ticker.scheduleWithFixedDelay(worker.loop::tick, millis, millis, TimeUnit.MILLISECONDS);
-        var unusedEnd = worker.loop.stopped().whenComplete((done, failure) -> {
-            worker.ticker.shutdown();
-            worker.handlers.shutdown();
-        });
+        worker.threads.drive(worker.loop);
         return worker;
     }
 
     /**
      * Gives back the items that no handler has begun, and waits until the others are handled and acknowledged. A handler that calls this
      * does not wait.
+     *
+     * <p>If the waiting thread is interrupted, this interrupts the handlers, and gives their items back. It then returns within about ten
+     * seconds, with the thread's interrupt status set.
      */
     @Override
     public void close() {
-        loop.stop();
-        if (!isHandler.get()) {
-            loop.stopped().join();
-        }
+        threads.close(loop);
     }
 }

@@ -1,33 +1,31 @@
 package org.kingcobra.market.typed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Sets;
-import com.google.common.collect.Streams;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
 import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MarketEvents.ItemsReady;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.ClaimedItems;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
 import org.kingcobra.market.MessagingCommands.RetryItems;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The logic of a {@link Worker}, without threads or a clock.
@@ -36,232 +34,242 @@ import org.slf4j.LoggerFactory;
  * ones keep no items from other workers. At most one claim and one acknowledgment are in flight, and whatever accumulates meanwhile forms
  * the next batch. After the queue has run empty, only an {@link ItemsReady} event causes another claim.
  *
- * <p>This class is thread-safe. It decides under its lock, and calls the client and the handlers outside it.
+ * <p>It holds at most one suspect item. The items beside one that crashes the worker become suspect too, and then no longer meet it.
+ *
+ * <p>This class is thread-safe.
  */
 @API(status = API.Status.INTERNAL)
-public final class WorkerLoop {
-    /** The owner of a loop calls {@link #tick} this often. */
-    public static final Duration TICK = Duration.ofSeconds(1);
-
-    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+public final class WorkerLoop extends ConsumerLoop {
     private static final int EXTENSIONS_PER_LEASE = 3;
     /** The loop claims this part of the items of the last two ticks in advance. */
     private static final int AHEAD_PARTS = 4;
 
     private static final int AHEAD_ITEMS_MAX = 2 * MarketLimits.BATCH_ITEMS;
     private static final int AHEAD_BYTES_MAX = 16 << 20;
-    private static final int RETRY_DOUBLINGS_MAX = 8;
 
-    private final Client client;
+    /** So many handlers that ignore their interrupt are replaced. Further ones keep their places, which bounds the threads. */
+    private static final int HUNG_HANDLERS_MAX = 64;
+
+    /** One delivery of an item to this worker. */
+    private static final class Held {
+        final QueueItem item;
+        final long token;
+        final HandlerRun run = new HandlerRun();
+        /** The tick at which the handler is interrupted, or was. */
+        long interruptTick;
+
+        boolean isAborted;
+
+        Held(QueueItem item, long token) {
+            this.item = item;
+            this.token = token;
+        }
+    }
+
     private final String queue;
     private final Worker.Options options;
     private final Worker.Handler handler;
     private final Executor handlers;
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final FailureStreak streak = new FailureStreak();
 
-    private final ArrayDeque<QueueItem> waiting = new ArrayDeque<>();
-    private final Set<QueueItem> running = Sets.newIdentityHashSet();
-    private final ArrayDeque<QueueItem> finished = new ArrayDeque<>();
-    /** The commands and handlers that are decided, and not begun yet. */
-    private final ArrayDeque<Runnable> actions = new ArrayDeque<>();
+    private final ArrayDeque<Held> waiting = new ArrayDeque<>();
+    private final Set<Held> running = new LinkedHashSet<>();
+    private final ArrayDeque<Held> finished = new ArrayDeque<>();
+    /** The results that have not reached the group. Their tokens make it safe to send them again. */
+    private final List<Runnable> unsent = new ArrayList<>();
 
+    private @Nullable Held suspect;
     private long waitingBytes;
+    private long lastFailed;
+    private int hungHandlers;
     private int finishedInThisTick;
     private int finishedInLastTick;
-    private long ticks;
-    private int commandsInFlight;
-    private boolean mayHaveItems = true;
+    private boolean mayHaveItems;
     private boolean isClaiming;
     private boolean isAcknowledging;
-    /** Whether the last claim has brought an item that must run alone. */
-    private boolean hasSuspect;
-    /** After a failure, claims and acknowledgments wait for the next tick. */
-    private boolean isPaused;
 
-    private boolean isFailing;
-    private boolean isStopping;
-    private boolean hasEnded;
-    private boolean isActing;
-    private Client.Subscription events = () -> {};
-
-    /** @param handlers runs as many tasks at once as the options allow */
+    /** @param handlers runs each task at once */
     public WorkerLoop(Client client, String queue, Worker.Options options, Worker.Handler handler, Executor handlers) {
-        this.client = client;
+        super(client, Worker.class, "The worker of the queue " + queue);
         this.queue = queue;
         this.options = options;
         this.handler = handler;
         this.handlers = handlers;
     }
 
-    /** Listens before the first claim, so that no item can arrive unnoticed. It throws as {@link Client#on} does. */
+    /** Begins to claim items. It throws as {@link Client#on} does. */
     public void start() {
-        Client.Subscription listener = client.on(ItemsReady.class, queue, ready -> update(() -> mayHaveItems = true));
-        listener.onFailure(failure -> update(() -> {
-            mayHaveItems = true;
-            if (failure instanceof ClientException) {
-                LOG.warn("The worker of the queue {} stops: {}", queue, failure.getMessage());
-                actions.add(() -> stopped.complete(null));
-                hasEnded = true;
-            }
-        }));
-        update(() -> events = listener);
+        listen(ItemsReady.class, queue, () -> mayHaveItems = true);
     }
 
-    /** Repeats what has failed, extends the leases, and gives back the items for which no handler gets free. */
-    public void tick() {
-        update(() -> {
-            isPaused = false;
-            finishedInLastTick = finishedInThisTick;
-            finishedInThisTick = 0;
-            if (finishedInLastTick == 0 && !hasSuspect) {
-                giveBackWaiting();
-            }
-            if (++ticks % Math.max(1, options.lease().dividedBy(TICK) / EXTENSIONS_PER_LEASE) == 0) {
-                extendLeases();
-            }
-        });
-    }
-
-    /** Claims no more, and gives back the items that no handler has begun. */
-    public void stop() {
-        update(() -> {
-            isStopping = true;
-            isPaused = false;
-            actions.add(events::close);
-        });
-    }
-
-    /** Completes after {@link #stop}, once the handlers have ended and their results were sent, or when the client has ended. */
-    public CompletableFuture<Void> stopped() {
-        return stopped;
-    }
-
-    /** Applies a change, and performs all that follows from it. One thread at a time acts, so answers that come at once do not recurse. */
-    private void update(Runnable change) {
-        synchronized (this) {
-            change.run();
-            decide();
-            if (isActing) {
-                return;
-            }
-            isActing = true;
-        }
-        for (Runnable action = nextAction(); action != null; action = nextAction()) {
-            action.run();
-        }
-    }
-
-    private synchronized @Nullable Runnable nextAction() {
-        isActing = !actions.isEmpty();
-        return actions.poll();
-    }
-
-    private void decide() {
-        if (hasEnded) {
-            return;
-        } else if (isStopping) {
+    @Override
+    void onTick() {
+        finishedInLastTick = finishedInThisTick;
+        finishedInThisTick = 0;
+        if (finishedInLastTick == 0) {
             giveBackWaiting();
         }
-        startHandlers();
-        if (!isPaused && !isAcknowledging && !finished.isEmpty()) {
+        unsent.forEach(Runnable::run);
+        unsent.clear();
+        for (Held held : List.copyOf(running)) {
+            if (ticks() == held.interruptTick) {
+                held.run.interrupt();
+            } else if (ticks() == held.interruptTick + GRACE_TICKS) {
+                log.error(
+                        "{} leaves behind the handler of item {}, which ignores its interrupt",
+                        label,
+                        held.item.number());
+                running.remove(held);
+                hungHandlers++;
+                failed(held, new InterruptedException());
+            }
+        }
+        if (ticks() % Math.max(1, options.lease().dividedBy(TICK) / EXTENSIONS_PER_LEASE) == 0) {
+            extendLeases();
+        }
+    }
+
+    @Override
+    void interruptHandlers() {
+        for (Held held : running) {
+            if (ticks() < held.interruptTick) {
+                held.isAborted = true;
+                held.interruptTick = ticks();
+                held.run.interrupt();
+            }
+        }
+    }
+
+    @Override
+    boolean hasRunningHandlers() {
+        return !running.isEmpty();
+    }
+
+    @Override
+    void decide() {
+        if (isStopping()) {
+            giveBackWaiting();
+        }
+        int places = options.handlers() - Math.max(0, hungHandlers - HUNG_HANDLERS_MAX);
+        while (running.size() < places && !waiting.isEmpty()) {
+            Held held = waiting.remove();
+            waitingBytes -= held.item.body().size();
+            // The next tick may come at once, so it does not count.
+            held.interruptTick = ticks() + 1 + Math.ceilDiv(options.runTimeMax().toMillis(), TICK.toMillis());
+            running.add(held);
+            act(() -> handlers.execute(() -> handle(held)));
+        }
+        if (!isPaused() && !isAcknowledging && !finished.isEmpty()) {
             acknowledge();
         }
-        int ahead = Math.min(AHEAD_ITEMS_MAX, (finishedInThisTick + finishedInLastTick) / AHEAD_PARTS);
-        int wanted = options.handlers() + ahead - running.size() - waiting.size();
-        boolean mayClaim = !isPaused && !isClaiming && !isStopping && !hasSuspect && waitingBytes < AHEAD_BYTES_MAX;
-        if (mayClaim && mayHaveItems && wanted > 0) {
+        int ahead = streak.isSlow()
+                ? 0
+                : Math.min(AHEAD_ITEMS_MAX, (finishedInThisTick + finishedInLastTick) / AHEAD_PARTS);
+        int wanted = places + ahead - running.size() - waiting.size();
+        boolean mayClaim = !isPaused() && !isClaiming && !isStopping() && waitingBytes < AHEAD_BYTES_MAX;
+        if (mayClaim && mayHaveItems && wanted > 0 && streak.allowsClaim(ticks())) {
             claim(Math.min(wanted, MarketLimits.BATCH_ITEMS));
         }
-        if (isStopping && running.isEmpty() && commandsInFlight == 0) {
-            actions.add(() -> stopped.complete(null));
-            hasEnded = true;
-        }
     }
 
-    /** A suspect item is the last one that waits. It starts once a crash can cost no other item a delivery. */
-    private void startHandlers() {
-        while (running.size() < options.handlers() && !waiting.isEmpty()) {
-            if (hasSuspect
-                    && waiting.size() == 1
-                    && (!running.isEmpty() || !finished.isEmpty() || commandsInFlight > 0)) {
+    private void handle(Held held) {
+        Optional<Throwable> failure = held.run.call(() -> handler.handle(held.item));
+        update(() -> {
+            if (!running.remove(held)) {
+                hungHandlers--;
                 return;
             }
-            QueueItem item = waiting.remove();
-            waitingBytes -= item.body().size();
-            running.add(item);
-            actions.add(() -> handlers.execute(() -> handle(item)));
-        }
-        hasSuspect &= !waiting.isEmpty() || !running.isEmpty();
-    }
-
-    @SuppressWarnings("IllegalCatch") // The handler is the user's code, and may throw anything.
-    private void handle(QueueItem item) {
-        boolean isDone = false;
-        try {
-            handler.handle(item);
-            isDone = true;
-        } catch (Exception e) {
-            LOG.warn(
-                    "The handler of the queue {} has failed in delivery {} of item {}",
-                    queue,
-                    item.deliveries(),
-                    item.number(),
-                    e);
-        } finally {
-            end(item, isDone);
-        }
-    }
-
-    private void end(QueueItem item, boolean isDone) {
-        update(() -> {
-            running.remove(item);
             finishedInThisTick++;
-            if (isDone) {
-                finished.add(item);
-            } else {
-                Duration delay = Duration.ofSeconds(1L << Math.min(item.deliveries() - 1, RETRY_DOUBLINGS_MAX));
-                send(new RetryItems(queue, List.of(item.number()), delay), lost -> {}, () -> {});
-            }
+            failure.ifPresentOrElse(thrown -> failed(held, thrown), () -> {
+                streak.succeeded();
+                finished.add(held);
+            });
         });
     }
 
+    private void failed(Held held, Throwable thrown) {
+        if (held.isAborted) {
+            giveBack(List.of(held));
+            return;
+        }
+        String error = ticks() >= held.interruptTick
+                ? "the handler has exceeded its run time of " + options.runTimeMax()
+                        + ": make it faster, or call Worker.Options.withRunTimeMax"
+                : thrown.toString();
+        log.warn(
+                "{} has failed in delivery {} of item {}: {}",
+                label,
+                held.item.deliveries(),
+                held.item.number(),
+                error,
+                thrown);
+        retry(held, error);
+    }
+
+    private void retry(Held held, String error) {
+        lastFailed = held.item.number();
+        if (streak.failed(held.item.deliveries(), ticks())) {
+            log.warn(
+                    "{} slows down until an item succeeds, because {} in a row have failed",
+                    label,
+                    FailureStreak.FAILURES);
+            giveBackWaiting();
+        }
+        List<Duration> delays = options.retryDelays();
+        Duration delay = delays.get(Math.min(held.item.deliveries(), delays.size()) - 1);
+        List<Held> one = List.of(held);
+        report(new RetryItems(queue, numbers(one), delay, tokens(one), storable(error), streak.excuses(ticks())), one);
+    }
+
+    /** The group refuses a text with U+0000, or with half of a surrogate pair. */
+    private static String storable(String error) {
+        String shortened = Ascii.truncate(error, MarketLimits.ERROR_CHARACTERS, "...");
+        return new String(shortened.getBytes(UTF_8), UTF_8).replace('\0', '?');
+    }
+
+    /** A slow worker tries the items in turn, because the first ones may be bad. */
     private void claim(int most) {
         isClaiming = true;
         mayHaveItems = false;
+        streak.claimed(ticks());
         send(
-                new ClaimItems(queue, most, options.lease()),
-                claimed -> {
-                    isClaiming = false;
-                    mayHaveItems |= claimed.hasMore();
-                    hasSuspect = claimed.isSuspect();
-                    waiting.addAll(claimed.items());
-                    claimed.items().forEach(item -> waitingBytes += item.body().size());
-                },
+                new ClaimItems(queue, most, options.lease(), suspect != null, streak.isSlow() ? lastFailed : 0),
+                this::claimed,
                 () -> {
                     isClaiming = false;
                     mayHaveItems = true;
                 });
     }
 
+    private void claimed(ClaimedItems batch) {
+        isClaiming = false;
+        mayHaveItems |= batch.hasMore();
+        for (QueueItem item : batch.items()) {
+            waiting.add(new Held(item, batch.token()));
+            waitingBytes += item.body().size();
+        }
+        if (batch.isSuspect()) {
+            suspect = waiting.getLast();
+        }
+    }
+
     /** The group reads each body that it removes, so a batch is limited in bytes too. */
     private void acknowledge() {
-        List<QueueItem> batch = new ArrayList<>();
+        List<Held> batch = new ArrayList<>();
         for (long bytes = 0;
                 !finished.isEmpty() && batch.size() < MarketLimits.BATCH_ITEMS && bytes < MarketLimits.PAGE_BYTES; ) {
-            bytes += finished.element().body().size();
+            bytes += finished.element().item.body().size();
             batch.add(finished.remove());
         }
         isAcknowledging = true;
-        boolean isRepeated = isFailing;
+        boolean isRepeated = isFailing();
         send(
-                new AcknowledgeItems(queue, numbers(batch.stream())),
+                new AcknowledgeItems(queue, numbers(batch), tokens(batch)),
                 lost -> {
                     isAcknowledging = false;
+                    released(batch);
                     if (!lost.isEmpty() && !isRepeated) {
-                        LOG.warn(
-                                "The leases of {} items of the queue {} have ended before their acknowledgment",
-                                lost.size(),
-                                queue);
+                        log.warn("{} has lost the leases of {} items before their acknowledgment", label, lost.size());
                     }
                 },
                 () -> {
@@ -271,62 +279,52 @@ public final class WorkerLoop {
     }
 
     private void extendLeases() {
-        List<Long> held = numbers(Streams.concat(waiting.stream(), running.stream(), finished.stream()));
-        for (List<Long> batch : Lists.partition(held, MarketLimits.BATCH_ITEMS)) {
-            List<QueueItem> unstarted = List.copyOf(waiting);
-            send(new ExtendLeases(queue, batch, options.lease()), lost -> forget(unstarted, lost), () -> {});
+        for (List<Held> batch :
+                Iterables.partition(Iterables.concat(waiting, running, finished), MarketLimits.BATCH_ITEMS)) {
+            send(
+                    new ExtendLeases(queue, numbers(batch), options.lease(), tokens(batch)),
+                    lost -> forget(batch, lost),
+                    () -> {});
         }
     }
 
-    /** Another worker may have these items by now. A later delivery to this one has another count, and stays. */
-    private void forget(List<QueueItem> unstarted, List<Long> lost) {
-        for (QueueItem item : unstarted) {
-            if (lost.contains(item.number()) && waiting.remove(item)) {
-                waitingBytes -= item.body().size();
+    /** Another worker may have these items by now, so no handler begins them. */
+    private void forget(List<Held> batch, List<Long> lost) {
+        for (Held held : batch) {
+            if (lost.contains(held.item.number()) && waiting.remove(held)) {
+                waitingBytes -= held.item.body().size();
+                released(List.of(held));
             }
         }
     }
 
     private void giveBackWaiting() {
-        for (List<Long> batch : Lists.partition(numbers(waiting.stream()), MarketLimits.BATCH_ITEMS)) {
-            send(new GiveBackItems(queue, batch), lost -> {}, () -> {});
-        }
+        Lists.partition(List.copyOf(waiting), MarketLimits.BATCH_ITEMS).forEach(this::giveBack);
         waiting.clear();
         waitingBytes = 0;
     }
 
-    private static List<Long> numbers(Stream<QueueItem> items) {
-        return items.map(QueueItem::number).sorted().distinct().toList();
+    private void giveBack(List<Held> batch) {
+        report(new GiveBackItems(queue, numbers(batch), tokens(batch)), batch);
     }
 
-    /** Both callbacks run under the lock. An item whose command fails comes back when its lease expires. */
-    private <R> void send(Command<R> command, Consumer<R> onDone, Runnable onFailure) {
-        commandsInFlight++;
-        actions.add(() -> {
-            var _ = CompletableFuture.completedFuture(command)
-                    .thenCompose(client::submit)
-                    .thenApply(Answer::orThrow)
-                    .whenComplete((answer, failure) -> update(() -> {
-                        commandsInFlight--;
-                        if (failure == null) {
-                            isFailing = false;
-                            onDone.accept(answer);
-                        } else {
-                            pauseAfter(failure);
-                            onFailure.run();
-                        }
-                    }));
-        });
+    private void report(Command<List<Long>> result, List<Held> batch) {
+        send(result, _ -> released(batch), () -> unsent.add(() -> report(result, batch)));
     }
 
-    private void pauseAfter(Throwable failure) {
-        if (!isFailing) {
-            LOG.warn(
-                    "The worker cannot use the queue {}, and keeps trying: {}",
-                    queue,
-                    String.valueOf(failure.getCause()));
+    /** The claims since the suspect item have skipped the others. */
+    private void released(List<Held> batch) {
+        if (suspect != null && batch.contains(suspect)) {
+            suspect = null;
+            mayHaveItems = true;
         }
-        isFailing = true;
-        isPaused = true;
+    }
+
+    private static List<Long> numbers(List<Held> batch) {
+        return batch.stream().map(held -> held.item.number()).toList();
+    }
+
+    private static List<Long> tokens(List<Held> batch) {
+        return batch.stream().map(held -> held.token).toList();
     }
 }

@@ -268,10 +268,7 @@ final class ServiceBugs {
                 bug(
                         "claimed-item-lost",
                         "an item that was claimed and not acknowledged does not come back",
-                        new Edit(
-                                REQUEST + "QueueStore",
-                                "putBack(new Delivery(delivery.number, delivery.publisher, delivery.count, isSuspect), call);",
-                                "remove(delivery.number);")),
+                        new Edit(REQUEST + "QueueStore", "putBack(delivery, call);", "remove(delivery.number);")),
                 bug(
                         "customer-counts-as-staff",
                         "a customer uses a queue or a topic without a grant",

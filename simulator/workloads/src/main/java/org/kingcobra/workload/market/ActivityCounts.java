@@ -25,6 +25,8 @@ final class ActivityCounts {
         DEAD_LETTERS,
         /** Items that the shipped worker has passed to its handler. */
         HANDLED_ITEMS,
+        /** Commands that name an earlier delivery of an item that their key holds again. */
+        LATE_COMMANDS,
         /** Requests that were refused for a missing right. */
         DENIALS,
         /** Requests that only a grant has allowed. */

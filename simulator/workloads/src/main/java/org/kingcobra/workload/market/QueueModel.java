@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.GroupState;
@@ -62,6 +64,13 @@ final class QueueModel {
         private final ClientId publisher;
         private final ByteString body;
         private int deliveries;
+        private long token;
+        private boolean wasClaimed;
+        /** The keys whose leases may have expired. A command of theirs without a token may then be skipped. */
+        private final Set<ClientId> lateKeys = new HashSet<>(); // never iterated
+        /** Whether a lease may have expired since the last reported failure, so that a claim may skip the item. */
+        private boolean mayBeSuspect;
+
         private Optional<Lease> lease = Optional.empty();
         /** The item's place once it has no lease. Both are possible if the queue's rules have changed at about the end of the lease. */
         private Set<Place> places = EnumSet.of(Place.READY);
@@ -86,6 +95,14 @@ final class QueueModel {
 
         Place placeAfterFailure() {
             return deliveries >= deliveriesMax ? Place.DEAD : Place.READY;
+        }
+
+        void expire() {
+            lease.flatMap(Lease::claimant).ifPresent(claimant -> {
+                lateKeys.add(claimant);
+                mayBeSuspect = true;
+            });
+            lease = Optional.empty();
         }
 
         void moveTo(Place place) {
@@ -130,7 +147,11 @@ final class QueueModel {
     /** An item whose lease has ended is ready again at its old position, or is a dead letter. */
     void onTime(long agreedMicros) {
         nowMicros = agreedMicros;
-        items.values().forEach(item -> item.lease = item.lease.filter(lease -> !running.hasPassed(lease.endMicros())));
+        items.values().stream()
+                .filter(item -> item.lease
+                        .filter(lease -> running.hasPassed(lease.endMicros()))
+                        .isPresent())
+                .forEach(Item::expire);
     }
 
     void answered(ByteString payload, ClientId signer, Reply reply) {
@@ -163,6 +184,7 @@ final class QueueModel {
         NamedRequest.decode(payload, RequeueDeadLetters.class)
                 .ifPresent(command -> deadLetters(command.numbers(), others(command, reply), signer)
                         .forEach(item -> {
+                            item.expire();
                             item.deliveries = 0;
                             item.moveTo(Place.READY);
                         }));
@@ -184,21 +206,23 @@ final class QueueModel {
 
     private void released(ByteString payload, ClientId signer, Reply reply) {
         NamedRequest.decode(payload, AcknowledgeItems.class)
-                .ifPresent(command ->
-                        held(command.numbers(), others(command, reply), signer).forEach(this::finish));
+                .ifPresent(command -> held(command.numbers(), command.tokens(), others(command, reply), signer)
+                        .forEach(this::finish));
         NamedRequest.decode(payload, ExtendLeases.class)
-                .ifPresent(command -> held(command.numbers(), others(command, reply), signer)
+                .ifPresent(command -> held(command.numbers(), command.tokens(), others(command, reply), signer)
                         .forEach(item -> item.lease(Optional.of(signer), command.lease())));
         NamedRequest.decode(payload, RetryItems.class)
-                .ifPresent(command -> held(command.numbers(), others(command, reply), signer)
+                .ifPresent(command -> held(command.numbers(), command.tokens(), others(command, reply), signer)
                         .forEach(item -> {
+                            item.deliveries -= command.isUncounted() ? 1 : 0;
+                            item.mayBeSuspect = false;
                             item.moveTo(item.placeAfterFailure());
                             if (item.is(Place.READY) && !command.delay().isZero()) {
                                 item.lease(Optional.empty(), command.delay());
                             }
                         }));
         NamedRequest.decode(payload, GiveBackItems.class)
-                .ifPresent(command -> held(command.numbers(), others(command, reply), signer)
+                .ifPresent(command -> held(command.numbers(), command.tokens(), others(command, reply), signer)
                         .forEach(item -> {
                             item.deliveries--;
                             item.moveTo(Place.READY);
@@ -250,15 +274,21 @@ final class QueueModel {
             if (item == null
                     || !item.mayBe(Place.READY)
                     || !item.shown(1).equals(given)
-                    || hasReadyBefore(given.number())) {
+                    || hasReadyBefore(
+                            given.number(),
+                            command,
+                            item.wasClaimed && item.number <= command.afterNumber() ? 0 : command.afterNumber())) {
                 wrong.add(given + " was claimed from " + items.values());
                 return;
             }
+            item.expire();
             item.deliveries++;
+            item.token = batch.token();
+            item.wasClaimed = true;
             item.lease(Optional.of(signer), command.lease());
         }
         boolean isLast = batch.items().isEmpty() || !batch.hasMore();
-        if (batch.items().size() > command.most() || (isLast && hasReadyBefore(Long.MAX_VALUE))) {
+        if (batch.items().size() > command.most() || (isLast && hasReadyBefore(Long.MAX_VALUE, command, 0))) {
             wrong.add(command + " gets " + batch + ", and leaves " + items.values());
         }
         if (batch.items().size() > 1) {
@@ -266,14 +296,17 @@ final class QueueModel {
         }
     }
 
-    private boolean hasReadyBefore(long number) {
-        return items.headMap(number).values().stream().anyMatch(item -> item.is(Place.READY));
+    private boolean hasReadyBefore(long number, ClaimItems claim, long passedOver) {
+        return items.headMap(number).values().stream()
+                .filter(item -> !(claim.skipsSuspects() && item.mayBeSuspect))
+                .filter(item -> !item.wasClaimed || item.number > passedOver)
+                .anyMatch(item -> item.is(Place.READY));
     }
 
     private void acknowledged(long number, ClientId signer, Reply reply) {
         access.used(Right.CLAIM, signer, reply);
         if (!reply.is(MarketStatus.SERVICE_REFUSED) && !reply.is(MarketStatus.RIGHT_NOT_GRANTED)) {
-            held(List.of(number), reply.isDone() ? List.of() : List.of(number), signer)
+            held(List.of(number), List.of(), reply.isDone() ? List.of() : List.of(number), signer)
                     .forEach(this::finish);
         }
     }
@@ -283,10 +316,22 @@ final class QueueModel {
         tally.count(Kind.ACKNOWLEDGMENTS);
     }
 
-    /** The items that a batch has affected. The signer must hold those, and cannot certainly hold the others. */
-    private List<Item> held(List<Long> numbers, List<Long> others, ClientId signer) {
-        Predicate<Item> mayHold = item -> item.lease.flatMap(Lease::claimant).equals(Optional.of(signer));
-        return affected(numbers, others, mayHold, mayHold.and(item -> !item.mayBeFree()));
+    /** The items that a batch has affected. The signer must hold those deliveries, and cannot certainly hold the others. */
+    private List<Item> held(List<Long> numbers, List<Long> tokens, List<Long> others, ClientId signer) {
+        Predicate<Item> isNamed = item -> IntStream.range(0, tokens.size())
+                .anyMatch(i -> numbers.get(i) == item.number && tokens.get(i) == item.token);
+        Predicate<Item> isOfSigner = item -> item.lease.flatMap(Lease::claimant).equals(Optional.of(signer));
+        if (numbers.stream()
+                .map(items::get)
+                .anyMatch(item -> item != null && !tokens.isEmpty() && isOfSigner.test(item) && !isNamed.test(item))) {
+            tally.count(Kind.LATE_COMMANDS);
+        }
+        return affected(
+                numbers,
+                others,
+                isOfSigner.and(item -> tokens.isEmpty() || isNamed.test(item)),
+                isOfSigner.and(item -> !item.mayBeFree()
+                        && (tokens.isEmpty() ? !item.lateKeys.contains(signer) : isNamed.test(item))));
     }
 
     private List<Item> deadLetters(List<Long> numbers, List<Long> others, ClientId signer) {
