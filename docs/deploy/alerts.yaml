@@ -378,6 +378,12 @@ groups:
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
           summary: "The queue {{ $labels.subject }} has an item older than 15 minutes, or a dead letter. Run kingcobra status, and check its workers."
+      - alert: KingCobraSubscriptionLags
+        expr: job_subject:kingcobra_service_warnings:max{kind="subscription_lag"}
+        for: 1m
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
+        annotations:
+          summary: "The subscription {{ $labels.subject }} has lost messages, or has not read one for half of its retention. Run kingcobra status, and check its subscriber."
       - alert: KingCobraSilentArbiters
         expr: job_subject:kingcobra_service_warnings:max{kind="silent_arbiter"}
         for: 5m

@@ -1,6 +1,5 @@
 import com.google.protobuf.ByteString;
-import java.util.List;
-import java.util.Set;
+import java.util.*;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.*;
 import org.kingcobra.mac.*;
@@ -19,7 +18,6 @@ public class QueueAndTopic {
                 MarketService.mount(mint.id()))) {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
-
             alice.call(new CreateQueue("jobs"));
             alice.call(new Enqueue("jobs", ByteString.copyFromUtf8("resize 17")));
 
@@ -32,16 +30,18 @@ public class QueueAndTopic {
                 alice.call(new RequeueDeadLetters("jobs", List.of(letter.number())));
             }
             alice.call(new GrantRight("jobs", Right.ENQUEUE, new Grantee.OneClient(bob.id())));
-
             alice.call(new CreateTopic("news"));
-            long next = bob.call(new Subscribe("news"));
+            bob.call(new OpenSubscription("news", "printer"));
             alice.call(new PublishMessage("news", ByteString.copyFromUtf8("open on Sunday")));
             var heard = new CompletableFuture<String>();
             try (Subscriber news = Subscriber.start(
-                    bob, "news", message -> heard.complete(message.body().toStringUtf8()))) {
+                    bob,
+                    "news",
+                    "printer",
+                    message -> heard.complete(message.body().toStringUtf8()))) {
                 System.out.println(heard.join()); // prints: open on Sunday
             }
-
+            long next = bob.call(new Subscribe("news"));
             alice.call(new PublishMessage("news", ByteString.copyFromUtf8("storm at noon"), "warning"));
             var warnings = bob.call(new FetchMessages("news", next, 10, Set.of("warning")));
             System.out.println(warnings.messages().get(0).body().toStringUtf8()); // prints: storm at noon

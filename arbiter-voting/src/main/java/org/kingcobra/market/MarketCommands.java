@@ -445,7 +445,8 @@ public final class MarketCommands {
     }
 
     /**
-     * Subscribes to a topic, and answers with the number of its next message.
+     * Subscribes to a topic without a name, and answers with the number of its next message. See also
+     * {@link MessagingCommands.OpenSubscription}.
      *
      * @param topic the topic's name
      */
@@ -457,7 +458,7 @@ public final class MarketCommands {
     }
 
     /**
-     * Ends a subscription, also one to a deleted topic.
+     * Ends the subscription without a name, also one to a deleted topic. See also {@link MessagingCommands.DeleteSubscription}.
      *
      * @param topic the topic's name
      */
@@ -477,17 +478,37 @@ public final class MarketCommands {
      * @param most the most messages to return
      * @param types at most {@link MarketLimits#FETCH_TYPES} types of the wanted messages, or none for all messages. Messages of other
      *     types add nothing to the cost
+     * @param subscription the name of the client's subscription, or an empty string
+     * @param token as in {@link MessagingCommands.StorePosition}
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record FetchMessages(String topic, long fromNumber, int most, Set<String> types)
+    public record FetchMessages(
+            String topic,
+            long fromNumber,
+            int most,
+            Set<String> types,
+            @Since(3) @Omittable String subscription,
+            @Since(3) @Omittable long token)
             implements Command<MessagePage> {
         /** Checks the values against the {@link MarketLimits}. */
         public FetchMessages {
-            MarketArguments.name("topic", topic);
+            MarketArguments.subscription(topic, subscription);
             MarketArguments.number("message", fromNumber);
             MarketArguments.count("messages", most, MarketLimits.FETCH_MESSAGES);
             MarketArguments.messageTypes(types);
             types = ImmutableSortedSet.copyOf(types);
+        }
+
+        /**
+         * Fetches for the subscription without a name.
+         *
+         * @param topic the topic's name
+         * @param fromNumber the number of the first wanted message
+         * @param most the most messages to return
+         * @param types the types of the wanted messages, or none for all messages
+         */
+        public FetchMessages(String topic, long fromNumber, int most, Set<String> types) {
+            this(topic, fromNumber, most, types, "", 0);
         }
 
         /**

@@ -82,6 +82,10 @@ public final class MarketLimits {
     public static final int TOPICS = 1_024;
     public static final int SUBSCRIPTIONS_PER_CLIENT = 256;
     public static final int SUBSCRIPTIONS = 16_384;
+    /** The most subscriptions whose lag one query examines, and the most in its answer. */
+    public static final int EXAMINED_SUBSCRIPTIONS = 1_000;
+
+    public static final int LISTED_SUBSCRIPTIONS = 100;
     /** The largest body of a message or an item. */
     public static final int MESSAGE_BYTES = 256 << 10;
 

@@ -69,6 +69,8 @@ public enum MarketStatus {
     TOPIC_ALREADY_EXISTS,
     NOT_SUBSCRIBED,
     ALREADY_SUBSCRIBED,
+    /** Another reader has opened the subscription since the sender got its token. */
+    SUBSCRIPTION_TAKEN_OVER,
     /** The topic has dropped this message. The explanation is the number of the oldest retained one. */
     MESSAGE_NO_LONGER_RETAINED,
 

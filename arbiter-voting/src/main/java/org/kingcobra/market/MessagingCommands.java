@@ -456,31 +456,124 @@ public final class MessagingCommands {
     }
 
     /**
-     * Asks for the stored position of the client's subscription. It begins at the number that
-     * {@link MarketCommands.Subscribe} has returned.
+     * Subscribes to a topic under a name, unless the client has done so, and makes the sender the subscription's only reader. A new
+     * subscription begins at the topic's next message.
      *
      * @param topic the topic's name
+     * @param subscription tells the subscriptions of one client apart; an empty string for that of {@link MarketCommands.Subscribe}
      */
-    public record LookUpPosition(String topic) implements Query<Long> {
+    public record OpenSubscription(String topic, String subscription) implements Command<OpenedSubscription> {
         /** Checks the values against the {@link MarketLimits}. */
-        public LookUpPosition {
-            MarketArguments.name("topic", topic);
+        public OpenSubscription {
+            MarketArguments.subscription(topic, subscription);
         }
     }
 
     /**
-     * Stores the number of the first message that the client has not processed. A lower number rewinds the subscription.
+     * The answer to {@link OpenSubscription}.
+     *
+     * @param topic the topic's name
+     * @param subscription the subscription's name
+     * @param nextNumber the stored position
+     * @param token the fencing token of this reader
+     */
+    public record OpenedSubscription(String topic, String subscription, long nextNumber, long token) {}
+
+    /**
+     * Ends a subscription, also one to a deleted topic. Only the subscriber and the key of its party may send it.
+     *
+     * @param topic the topic's name
+     * @param subscription the subscription's name, or an empty string
+     * @param subscriber the client that has subscribed; empty for the sender
+     */
+    public record DeleteSubscription(String topic, String subscription, Optional<ClientId> subscriber)
+            implements Command<Done> {
+        /** Checks the values against the {@link MarketLimits}. */
+        public DeleteSubscription {
+            MarketArguments.subscription(topic, subscription);
+        }
+    }
+
+    /**
+     * Asks for the stored position of a subscription of the client.
+     *
+     * @param topic the topic's name
+     * @param subscription the subscription's name, or an empty string
+     */
+    public record LookUpPosition(String topic, @Since(3) String subscription) implements Query<Long> {
+        /** Checks the values against the {@link MarketLimits}. */
+        public LookUpPosition {
+            MarketArguments.subscription(topic, subscription);
+        }
+
+        /**
+         * Asks about the subscription without a name.
+         *
+         * @param topic the topic's name
+         */
+        public LookUpPosition(String topic) {
+            this(topic, "");
+        }
+    }
+
+    /**
+     * Stores the number of the first message that a subscription has not processed. A lower number rewinds it.
      *
      * @param topic the topic's name
      * @param nextNumber the number of the first unprocessed message
+     * @param subscription the subscription's name, or an empty string
+     * @param token from {@link OpenedSubscription}, or 0 for none. The token of an earlier reader is refused as
+     *     {@link MarketStatus#SUBSCRIPTION_TAKEN_OVER}
      */
-    public record StorePosition(String topic, long nextNumber) implements Command<Done> {
+    public record StorePosition(
+            String topic,
+            long nextNumber,
+            @Since(3) @Omittable String subscription,
+            @Since(3) @Omittable long token) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public StorePosition {
-            MarketArguments.name("topic", topic);
+            MarketArguments.subscription(topic, subscription);
             MarketArguments.number("message", nextNumber);
         }
+
+        /**
+         * Stores the position of the subscription without a name.
+         *
+         * @param topic the topic's name
+         * @param nextNumber the number of the first unprocessed message
+         */
+        public StorePosition(String topic, long nextNumber) {
+            this(topic, nextNumber, "", 0);
+        }
     }
+
+    /**
+     * Asks for the {@link MarketLimits#LISTED_SUBSCRIPTIONS} subscriptions of the client's party that most need attention. Those of its
+     * staff come first. Among each, those that have lost messages come first, and then those that are closest to a loss.
+     */
+    public record ListSubscriptions() implements Query<List<SubscriptionLag>> {}
+
+    /**
+     * How far a subscription is behind its topic.
+     *
+     * @param topic the topic's name
+     * @param subscription the subscription's name, or an empty string
+     * @param subscriber the client that has subscribed
+     * @param isOfStaff whether the subscriber has a permit and no storage allowance, so that its party vouches for it
+     * @param unread the retained messages from its position on
+     * @param lost the unread messages that the topic no longer has
+     * @param expiry when the oldest of the retained unread messages expires, unless an outage postpones that
+     * @param retention how long the topic keeps a message
+     */
+    public record SubscriptionLag(
+            String topic,
+            String subscription,
+            ClientId subscriber,
+            boolean isOfStaff,
+            long unread,
+            long lost,
+            Optional<Instant> expiry,
+            Duration retention) {}
 
     private static List<Long> batch(String queue, List<Long> numbers) {
         MarketArguments.name("queue", queue);

@@ -135,6 +135,7 @@ final class QueueStore {
     private record QueueCleanup(long queue, long fromNumber) {}
 
     private final Definition service;
+    private final Rights rights;
     private final ServiceMap<String, QueueState> states;
     private final ServiceMap<QueueRank, Done> ranks;
     private final ServiceMap<ItemKey, StoredItem> items;
@@ -143,7 +144,8 @@ final class QueueStore {
     private final ServiceMap<ItemKey, Delivery> suspectItems;
     private final ServiceMap<ItemKey, Delivery> deadItems;
 
-    QueueStore(Definition market) {
+    QueueStore(Definition market, Rights rights) {
+        this.rights = rights;
         service = market.since(2);
         states = service.map("queue-states", String.class, QueueState.class);
         ranks = service.map("queue-ranks", QueueRank.class, Done.class);
@@ -168,7 +170,7 @@ final class QueueStore {
     }
 
     boolean isOfStaff(ClientId owner) {
-        return service.shareOf(owner, 1).isPresent() && !service.hasAllowance(owner);
+        return rights.isOfStaff(owner);
     }
 
     Optional<OpenQueue> open(String name) {

@@ -101,6 +101,15 @@ final class Rights {
         return reader.mayView(owner) || reader.isStaffOf(owner);
     }
 
+    /** Whether a party vouches for a client. */
+    boolean isOfStaff(ClientId client) {
+        return service.shareOf(client, 1).isPresent() && !service.hasAllowance(client);
+    }
+
+    boolean isGranted(Right right, String name, ClientId client) {
+        return grants.contains(key(name, right, new Grantee.OneClient(client)));
+    }
+
     static void requireInsider(ClientId owner, Requester reader) {
         RefusedException.unless(isInsider(owner, reader), MarketStatus.NOT_THE_OWNER);
     }
@@ -108,7 +117,7 @@ final class Rights {
     boolean has(Right right, String name, ClientId owner, Requester reader) {
         return reader.isInOpenGroup()
                 || isInsider(owner, reader)
-                || grants.contains(key(name, right, new Grantee.OneClient(reader.client())))
+                || isGranted(right, name, reader.client())
                 || grants.contains(key(name, right, new Grantee.Everybody()))
                 || reader.party()
                         .filter(party -> reader.isStaffOf(reader.client()))

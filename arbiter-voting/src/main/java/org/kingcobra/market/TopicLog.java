@@ -1,6 +1,8 @@
 package org.kingcobra.market;
 
 import com.google.common.collect.Iterators;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -72,6 +74,7 @@ final class TopicLog {
 
     private record TopicCleanup(String topic, long fromNumber, long endNumber) {}
 
+    private final Definition service;
     private final LeasedMap<String, Topic> topics;
     private final ServiceMap<NamedPosition, TopicMessage> messages;
     private final ServiceIndex<String, NamedPosition, TopicMessage> messagesByType;
@@ -79,6 +82,7 @@ final class TopicLog {
     private final ServiceMap<NamedPosition, Long> periodEnds;
 
     TopicLog(Definition service, LeasedMap<String, Topic> topics) {
+        this.service = service;
         this.topics = topics;
         messages = service.map("messages", NamedPosition.class, TopicMessage.class);
         messagesByType = messages.index("byType", String.class, TopicMessage::type);
@@ -126,13 +130,26 @@ final class TopicLog {
         });
     }
 
+    /** When a retained message expires, by the distance of its period from the oldest, whose timer knows the outages. */
+    Optional<Instant> expiryOf(String name, Topic topic, long number) {
+        return periodOf(name, topic, number)
+                .flatMap(own -> topic.expiry
+                        .flatMap(service::dueTime)
+                        .map(due -> due.plus(
+                                own.endMicros - oldestPeriod(name, topic).orElseThrow().endMicros, ChronoUnit.MICROS)));
+    }
+
     private Optional<Period> oldestPeriod(String name, Topic topic) {
-        if (topic.firstNumber == topic.nextNumber || topic.periodEndMicros == 0) {
+        return periodOf(name, topic, topic.firstNumber);
+    }
+
+    private Optional<Period> periodOf(String name, Topic topic, long number) {
+        if (number >= topic.nextNumber || topic.periodEndMicros == 0) {
             return Optional.empty();
         }
         return periodEnds
                 .withPrefix(name)
-                .after(new NamedPosition(name, topic.firstNumber))
+                .after(new NamedPosition(name, number))
                 .first()
                 .map(end -> new Period(end.getKey().number(), end.getValue()))
                 .or(() -> Optional.of(new Period(topic.nextNumber, topic.periodEndMicros)));

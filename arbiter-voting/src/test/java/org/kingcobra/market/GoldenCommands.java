@@ -45,6 +45,7 @@ import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.DeleteSubscription;
 import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
 import org.kingcobra.market.MessagingCommands.FetchDeadLetters;
@@ -54,8 +55,10 @@ import org.kingcobra.market.MessagingCommands.Grantee;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
 import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.ListSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.OpenSubscription;
 import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
 import org.kingcobra.market.MessagingCommands.RetryItems;
 import org.kingcobra.market.MessagingCommands.RevokeRight;
@@ -169,6 +172,9 @@ final class GoldenCommands {
                 .put("set-retention", new SetRetention("news", minute))
                 .put("look-up-position", new LookUpPosition("news"))
                 .put("store-position", new StorePosition("news", 7))
+                .put("open-subscription", new OpenSubscription("news", "billing"))
+                .put("delete-subscription", new DeleteSubscription("news", "billing", Optional.of(SELLER)))
+                .put("subscriptions", new ListSubscriptions())
                 .buildOrThrow()
                 .forEach((name, request) -> commands.put(name, NamedRequest.payloadOf(request)));
     }

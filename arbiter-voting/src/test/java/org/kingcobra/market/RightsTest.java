@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,6 +48,7 @@ import org.kingcobra.market.MarketEvents.TypedMessage;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.DeleteSubscription;
 import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
@@ -55,8 +57,10 @@ import org.kingcobra.market.MessagingCommands.Grantee;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
 import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.ListSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.OpenSubscription;
 import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
 import org.kingcobra.market.MessagingCommands.RetryItems;
 import org.kingcobra.market.MessagingCommands.RevokeRight;
@@ -134,6 +138,7 @@ class RightsTest {
             case SUBSCRIBE ->
                 List.of(
                         new Subscribe("jobs"),
+                        new OpenSubscription("jobs", "own"),
                         new FetchMessages("jobs", 1, 1),
                         new LookUpPosition("jobs"),
                         new StorePosition("jobs", 1));
@@ -296,5 +301,35 @@ class RightsTest {
         }
 
         assertEquals("jobs", group.client("acme").call(new ListQueues()).get(0).queue());
+    }
+
+    @Test
+    void aPartySeesAndEndsOnlyItsOwnSubscriptions() {
+        Client partner = staff("bolt", "partner");
+        office.call(new GrantRight("jobs", Right.SUBSCRIBE, new Grantee.OneClient(partner.id())));
+        partner.call(new OpenSubscription("jobs", "billing"));
+        assertEquals(1, group.client("bolt").call(new ListSubscriptions()).size());
+        assertEquals(List.of(), group.client("cedar").call(new ListSubscriptions()));
+        office.call(new RevokeRight("jobs", Right.SUBSCRIBE, new Grantee.OneClient(partner.id())));
+        assertEquals(List.of(), partner.call(new ListSubscriptions()));
+
+        DeleteSubscription end = new DeleteSubscription("jobs", "billing", Optional.of(partner.id()));
+        assertRefused(MarketStatus.NOT_THE_OWNER, office, end);
+        group.client("bolt").call(end);
+    }
+
+    @Test
+    @Tag("full")
+    void theMostSubscriptionsThatAQueryExaminesFitItsWorkLimit() {
+        for (int i = 0; i <= MarketLimits.EXAMINED_SUBSCRIPTIONS; i++) {
+            office.call(new OpenSubscription("jobs", "s".repeat(60) + i));
+            if (i % 100 == 0) {
+                office.call(new PublishMessage("jobs", TEXT));
+                group.advance(Duration.ofMinutes(2));
+            }
+        }
+        assertEquals(
+                11,
+                group.client("acme").call(new ListSubscriptions()).getFirst().unread());
     }
 }

@@ -113,6 +113,7 @@ class TopicTest {
         client.call(new Subscribe("news"));
         client.call(new PublishMessage("news", bytes("x"), "storm"));
         Measure storms = new Measure(new FetchMessages("news", 1, 10, Set.of("storm")));
+        client.call(storms); // The first fetch also records its reader.
         long alone = client.call(storms);
 
         for (int i = 0; i < 100; i++) {

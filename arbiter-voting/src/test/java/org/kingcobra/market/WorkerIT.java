@@ -1,6 +1,7 @@
 package org.kingcobra.market;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -164,6 +165,25 @@ class WorkerIT {
                 assertEquals(
                         List.of("lost 1", "lost 1", "message 2"), List.of(heard.take(), heard.take(), heard.take()));
             }
+        }
+    }
+
+    @Test
+    void aSecondSubscriberOfOneSubscriptionIsRefusedUntilTheFirstOrItsClientIsClosed() {
+        try (ReplicaGroup group = group()) {
+            Client client = group.client(MarketBench.BELLA);
+            Client again = group.client(MarketBench.BELLA);
+            assertThrows(RefusedException.class, () -> Subscriber.start(client, "news", _ -> {}));
+            client.call(new CreateTopic("news"));
+            Subscriber first = Subscriber.start(client, "news", _ -> {});
+            assertThrows(IllegalStateException.class, () -> Subscriber.start(client, "news", _ -> {}));
+            assertThrows(IllegalStateException.class, () -> Subscriber.start(again, "news", _ -> {}));
+            Subscriber.start(client, "news", "mailer", _ -> {}).close();
+            assertTrue(first.isRunning());
+            client.close();
+            Subscriber.start(again, "news", _ -> {}).close();
+            first.close();
+            assertFalse(first.isRunning());
         }
     }
 }

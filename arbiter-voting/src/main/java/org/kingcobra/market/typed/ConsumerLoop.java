@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe. It decides under its lock, and calls the client and the handlers outside it.
  */
 @API(status = API.Status.INTERNAL)
-public abstract sealed class ConsumerLoop permits WorkerLoop {
+public abstract sealed class ConsumerLoop permits SubscriberLoop, WorkerLoop {
     /** The owner of a loop calls {@link #tick} this often. */
     public static final Duration TICK = Duration.ofSeconds(1);
 

@@ -1,40 +1,38 @@
 package org.kingcobra.market.typed;
 
-import com.google.common.util.concurrent.Uninterruptibles;
-import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.Answer;
+import static com.google.common.base.Preconditions.checkState;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ExecutionException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.market.MarketCommands.FetchMessages;
-import org.kingcobra.market.MarketCommands.MessagePage;
-import org.kingcobra.market.MarketCommands.Subscribe;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.market.MarketEvents.TopicMessage;
-import org.kingcobra.market.MarketLimits;
-import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
-import org.kingcobra.market.MessagingCommands.StorePosition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.kingcobra.market.MessagingCommands.OpenSubscription;
 
 /**
- * Passes the messages of a topic to a handler in their order, and goes on where the same client has stopped before.
+ * Passes the messages of a topic to a handler in their order, and goes on where its subscription has stopped before.
  *
  * <pre>{@code
- * try (Subscriber news = Subscriber.start(client, "news", message -> print(message.body()))) {
+ * try (Subscriber news = Subscriber.start(client, "news", "printer", message -> print(message.body()))) {
  *     awaitShutdown();
  * }
  * }</pre>
  *
  * <p>The group stores the position after each page of messages. So a crash repeats at most a page, and {@link #close} repeats nothing.
- * A client has one position in a topic, so give each subscriber its own key. This class is thread-safe.
+ * Each subscription of a client has a name, and its own position. It has one subscriber at a time: a second one in the same JVM is refused,
+ * and one in another process takes over. This class is thread-safe.
  */
 public final class Subscriber implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Subscriber.class);
-    private static final int PAUSE_SECONDS = 1;
+    private record Key(Digest group, ClientId client, String topic, String name) {}
+
+    /** The subscribers of this JVM. */
+    private static final ConcurrentMap<Key, Subscriber> OPEN = new ConcurrentHashMap<>();
 
     /** The work for one message. */
     @FunctionalInterface
@@ -42,7 +40,7 @@ public final class Subscriber implements AutoCloseable {
         /**
          * Handles a message, and may block.
          *
-         * @throws Exception to get the same message again after a second. Later messages wait for it
+         * @throws Exception to get the same message again after a second, as after an {@link Error}. Later messages wait for it
          */
         void handle(TopicMessage message) throws Exception;
 
@@ -57,108 +55,85 @@ public final class Subscriber implements AutoCloseable {
     }
 
     private final Client client;
-    private final String topic;
-    private final Handler handler;
-    private final Semaphore wakeUps = new Semaphore(0);
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = new Thread(this::run, "kingcobra-subscriber");
-    private final Client.Subscription events;
-    private long next;
-    private long stored;
+    private final ConsumerThreads threads = new ConsumerThreads("kingcobra-subscriber");
+    /** It completes once the group has opened the subscription. */
+    private final CompletableFuture<SubscriberLoop> loop = new CompletableFuture<>();
 
-    private Subscriber(Client client, String topic, Handler handler) {
+    private Subscriber(Client client) {
         this.client = client;
-        this.topic = topic;
-        this.handler = handler;
-        next = client.call(new LookUpPosition(topic));
-        stored = next;
-        events = client.on(TopicMessage.class, topic, message -> wakeUps.release());
+    }
+
+    /** Starts the subscriber of the client's subscription without a name, like {@link #start(Client, String, String, Handler)}. */
+    public static Subscriber start(Client client, String topic, Handler handler) {
+        return start(client, topic, "", handler);
     }
 
     /**
-     * Subscribes to a topic unless the client has done so, and starts a thread. That thread keeps the JVM alive until the subscriber or its
-     * client is closed.
+     * Subscribes to a topic under a name unless the client has done so, and starts a thread. That thread keeps the JVM alive until the
+     * subscriber or its client is closed. A new subscription begins at the topic's next message.
      *
+     * @param name tells the subscriptions of one client apart, in at most 64 letters, digits, dots, underscores or hyphens
+     * @throws IllegalStateException if this JVM has a running subscriber of that subscription
      * @throws RefusedException if the topic does not exist, or the client lacks the right to subscribe
      * @throws ClientException if the group does not answer
      */
-    public static Subscriber start(Client client, String topic, Handler handler) {
+    public static Subscriber start(Client client, String topic, String name, Handler handler) {
+        OpenSubscription open = new OpenSubscription(topic, name);
+        Key key = new Key(client.groupId(), client.id(), topic, name);
+        Subscriber subscriber = new Subscriber(client);
+        for (Subscriber other = OPEN.putIfAbsent(key, subscriber);
+                other != null;
+                other = OPEN.putIfAbsent(key, subscriber)) {
+            checkState(
+                    !other.reads(key),
+                    "the subscription '%s' of this client to the topic %s has a subscriber already, whose position a second one would"
+                            + " move: give each its own name with Subscriber.start(client, topic, name, handler)",
+                    name,
+                    topic);
+            OPEN.remove(key, other);
+        }
         try {
-            client.call(new Subscribe(topic));
-        } catch (RefusedException refusal) {
-            if (!refusal.is(MarketStatus.ALREADY_SUBSCRIBED)) {
-                throw refusal;
-            }
-        }
-        Subscriber subscriber = new Subscriber(client, topic, handler);
-        subscriber.events.onFailure(failure -> {
-            if (failure instanceof ClientException) {
-                subscriber.closed.countDown();
-            }
-            subscriber.wakeUps.release();
-        });
-        subscriber.thread.setDaemon(false);
-        subscriber.thread.start();
-        return subscriber;
-    }
-
-    @SuppressWarnings("IllegalCatch") // The handler is the user's code, and may throw anything.
-    private void run() {
-        boolean isFailing = false;
-        while (closed.getCount() > 0) {
-            try {
-                wakeUps.drainPermits();
-                if (closed.getCount() > 0 && !handlePage()) {
-                    wakeUps.acquireUninterruptibly();
-                }
-                isFailing = false;
-            } catch (Exception e) {
-                if (!isFailing) {
-                    LOG.warn(
-                            "The subscriber of the topic {} has failed at message {}, and keeps trying",
-                            topic,
-                            next,
-                            e);
-                }
-                isFailing = true;
-                var _ = Uninterruptibles.awaitUninterruptibly(closed, PAUSE_SECONDS, TimeUnit.SECONDS);
-            }
+            SubscriberLoop loop = new SubscriberLoop(client, client.call(open), handler, subscriber.threads);
+            subscriber.loop.complete(loop);
+            loop.start();
+            subscriber.threads.drive(loop);
+            var _ = loop.stopped().whenComplete((_, _) -> OPEN.remove(key, subscriber));
+            return subscriber;
+        } catch (ClientException | RefusedException e) {
+            OPEN.remove(key, subscriber);
+            throw e;
         }
     }
 
-    /** Returns false if the subscriber has caught up. */
-    private boolean handlePage() throws Exception {
+    /** A subscriber learns only a little later that its client was closed, so this asks the client. */
+    private boolean reads(Key key) {
         try {
-            Answer<MessagePage> answer = client.submit(new FetchMessages(topic, next, MarketLimits.FETCH_MESSAGES))
-                    .join();
-            if (answer.is(MarketStatus.MESSAGE_NO_LONGER_RETAINED)) {
-                long oldest = Long.parseLong(answer.explanation());
-                handler.onLost(topic, next, oldest);
-                next = oldest;
-                return true;
-            }
-            List<TopicMessage> page = answer.orThrow().messages();
-            for (int i = 0; i < page.size() && closed.getCount() > 0; i++) {
-                handler.handle(page.get(i));
-                next = page.get(i).number() + 1;
-            }
-            return !page.isEmpty();
-        } finally {
-            if (next != stored) {
-                client.call(new StorePosition(topic, next));
-                stored = next;
-            }
+            return !loop.isDone()
+                    || (isRunning()
+                            && client.submit(new LookUpPosition(key.topic, key.name))
+                                    .get()
+                                    .isDone());
+        } catch (ClientException | ExecutionException _) {
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return true;
         }
     }
 
-    /** Waits for the current message's handler, unless that calls it, and stores the position. The client stays subscribed. */
+    /** Returns false once this subscriber or its client is closed, or a subscriber in another process has taken over. */
+    public boolean isRunning() {
+        return loop.join().isRunning();
+    }
+
+    /**
+     * Waits for the current message's handler, unless that calls it, and stores the position. The client stays subscribed.
+     *
+     * <p>If the waiting thread is interrupted, this interrupts the handler, whose message stays unread. It then returns within about ten
+     * seconds, with the thread's interrupt status set.
+     */
     @Override
     public void close() {
-        closed.countDown();
-        wakeUps.release();
-        events.close();
-        if (!Thread.currentThread().equals(thread)) {
-            Uninterruptibles.joinUninterruptibly(thread);
-        }
+        threads.close(loop.join());
     }
 }

@@ -162,6 +162,7 @@ public record ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String polic
                         snapshot.status().flatMap(status -> new ServiceSection(status).section()),
                         Optional.of(new ReplicaSection(snapshot.replicas(), snapshot.status()).section(activity)),
                         new QueueSection(health.waiting().queues(), names).section(),
+                        new SubscriptionSection(health.waiting().subscriptions(), names).section(),
                         court.filter(state -> !state.members().isEmpty())
                                 .map(state -> new MemberSection(state, names, health.now()).section()),
                         court.filter(state -> !state.openCases().isEmpty())

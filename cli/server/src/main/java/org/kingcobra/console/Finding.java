@@ -94,6 +94,10 @@ public record Finding(
                 WARNING,
                 "# queue|queues has|have old items or dead letters",
                 "Start or repair its workers, and let its owner requeue or discard the dead letters."),
+        SUBSCRIPTION_LAG(
+                WARNING,
+                "# subscription|subscriptions is|are losing messages, or close to it",
+                "Start or repair its subscriber, gain time with market.SetRetention, or end it with market.DeleteSubscription."),
         SUSPENDED_KEY(WARNING, "# key|keys is|are suspended", "See kingcobra client verdicts."),
         ALARMED_MEMBER(
                 WARNING,

@@ -178,6 +178,7 @@ public record ServiceHealth(
         boolean mayOmit = switch (kind) {
             case TYPE_WITHOUT_SELLERS -> types.size() >= TYPES_MAX;
             case QUEUE_BACKLOG -> waiting.queues().size() >= MarketLimits.LISTED_QUEUES;
+            case SUBSCRIPTION_LAG -> waiting.subscriptions().size() >= MarketLimits.LISTED_SUBSCRIPTIONS;
             case SUSPENDED_KEY -> detections.mayOmitKeys();
             default -> FUSION_KINDS.contains(kind) && mayOmitChannels();
         };

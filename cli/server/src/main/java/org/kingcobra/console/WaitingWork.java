@@ -15,10 +15,15 @@ import org.kingcobra.console.Finding.Kind;
 import org.kingcobra.court.CourtCommands.ListWaitingCases;
 import org.kingcobra.court.CourtCommands.WaitingCases;
 import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.ListSubscriptions;
 
-/** Overdue work, failing handlers, cases without arbiters, and work queues. A service gets at most one warning of each kind. */
-public record WaitingWork(List<LateWork> late, List<WaitingCases> cases, List<QueueHealth> queues) {
-    public static final WaitingWork NONE = new WaitingWork(List.of(), List.of(), List.of());
+/** Overdue work, failing handlers, cases without arbiters, work queues and subscriptions. A service gets at most one warning of each kind. */
+public record WaitingWork(
+        List<LateWork> late,
+        List<WaitingCases> cases,
+        List<QueueHealth> queues,
+        List<SubscriptionHealth> subscriptions) {
+    public static final WaitingWork NONE = new WaitingWork(List.of(), List.of(), List.of(), List.of());
 
     static WaitingWork read(QuerySource source, Map<ClientId, String> names, Instant now) {
         return new WaitingWork(
@@ -26,6 +31,9 @@ public record WaitingWork(List<LateWork> late, List<WaitingCases> cases, List<Qu
                 Lookups.findIn(source, new ListWaitingCases()).orElse(List.of()),
                 Lookups.findIn(source, new ListQueues()).orElse(List.of()).stream()
                         .map(queue -> QueueHealth.of(queue, names, now))
+                        .toList(),
+                Lookups.findIn(source, new ListSubscriptions()).orElse(List.of()).stream()
+                        .map(lag -> SubscriptionHealth.of(lag, names, now))
                         .toList());
     }
 
@@ -51,7 +59,8 @@ public record WaitingWork(List<LateWork> late, List<WaitingCases> cases, List<Qu
                 failing().stream().map(WaitingWork::ofFailure),
                 overdue().stream().map(WaitingWork::ofBacklog),
                 cases.stream().map(waiting -> ofCases(waiting, now)),
-                queues.stream().flatMap(queue -> queue.warning().stream()));
+                queues.stream().flatMap(queue -> queue.warning().stream()),
+                subscriptions.stream().flatMap(subscription -> subscription.warning().stream()));
     }
 
     private static Finding ofFailure(LateWork late) {

@@ -165,10 +165,15 @@ public final class StatusCommand extends Subcommand {
     }
 
     static Stream<String> queues(ServiceHealth health) {
-        return health.waiting().queues().stream()
+        Stream<String> subscriptions = health.waiting().subscriptions().stream()
+                .filter(each -> each.lag().unread() > 0 && each.warning().isEmpty())
+                .limit(QUEUES_SHOWN)
+                .map(each -> "The subscription " + each.name() + " has " + each.contents() + ".");
+        Stream<String> queues = health.waiting().queues().stream()
                 .filter(queue -> queue.backlog().depth() > 0 && queue.warning().isEmpty())
                 .limit(QUEUES_SHOWN)
                 .map(queue -> "The queue " + queue.backlog().queue() + " has " + queue.contents() + ".");
+        return Stream.concat(queues, subscriptions);
     }
 
     /** Different releases are a finding. */

@@ -34,7 +34,9 @@ import org.kingcobra.console.Finding.Scope;
 import org.kingcobra.console.QuerySource;
 import org.kingcobra.console.QueueHealth;
 import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.SubscriptionHealth;
 import org.kingcobra.console.WaitingWork;
+import org.kingcobra.market.MessagingCommands.SubscriptionLag;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,6 +142,9 @@ final class ServiceMeters implements AutoCloseable {
                     "The age of a service's oldest overdue work");
         }
         waiting.queues().stream().filter(queue -> queue.owner() == Owner.NAMED).forEach(queue -> bind(registry, queue));
+        waiting.subscriptions().stream()
+                .filter(each -> each.owner() == Owner.NAMED)
+                .forEach(each -> bind(registry, each));
         text = registry.scrape();
         registry.close();
     }
@@ -155,6 +160,26 @@ final class ServiceMeters implements AutoCloseable {
                 "The ready and the claimed items of a work queue");
         gauge(registry, "queue.oldest.seconds", tags, age, "The age of a work queue's oldest item");
         gauge(registry, "queue.dead.letters", tags, queue.backlog().deadLetters(), "The dead letters of a work queue");
+    }
+
+    private static void bind(MeterRegistry registry, SubscriptionHealth subscription) {
+        SubscriptionLag lag = subscription.lag();
+        Tags tags = Tags.of(
+                "topic",
+                lag.topic(),
+                "subscription",
+                lag.subscription(),
+                "subscriber",
+                lag.subscriber().abbreviated());
+        long left = subscription.timeLeft().orElse(lag.retention()).toSeconds();
+        gauge(
+                registry,
+                "subscription.unread.messages",
+                tags,
+                lag.unread(),
+                "The retained messages that a subscription has not read");
+        gauge(registry, "subscription.lost.messages", tags, lag.lost(), "The unread messages that have expired");
+        gauge(registry, "subscription.expiry.seconds", tags, left, "The time until the oldest unread message expires");
     }
 
     private static void gauge(MeterRegistry registry, String name, Tags tags, long value, String description) {

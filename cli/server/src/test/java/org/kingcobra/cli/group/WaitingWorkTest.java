@@ -45,9 +45,14 @@ import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.PublishMessage;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
+import org.kingcobra.market.MessagingCommands.DeleteSubscription;
+import org.kingcobra.market.MessagingCommands.OpenSubscription;
+import org.kingcobra.market.MessagingCommands.SetRetention;
 
 /** Real backlogs, failures and waiting cases, as {@code status} and the console show them. */
 class WaitingWorkTest {
@@ -240,6 +245,29 @@ class WaitingWorkTest {
 
         alice.call(new ClaimItems("jobs", 2, MINUTE));
         alice.call(new AcknowledgeItems("jobs", List.of(1L, 2L)));
+        assertEquals(List.of(), status());
+    }
+
+    @Test
+    void aSubscriptionGetsAWarningWhenHalfOfAnUnreadMessagesRetentionHasPassed() {
+        String name = "orders/billing of " + alice.id().abbreviated();
+        alice.call(new CreateTopic("orders"));
+        alice.call(new SetRetention("orders", Duration.ofMinutes(16)));
+        alice.call(new OpenSubscription("orders", "billing"));
+        assertEquals(List.of(), status());
+        alice.call(new PublishMessage("orders", ByteString.EMPTY));
+        group.advance(MINUTE.multipliedBy(8));
+        assertEquals(
+                List.of("The subscription " + name + " has 1 unread message, of which the first expires in 9 min."),
+                status());
+        assertTrue(ConsolePage.html(ConsoleSnapshot.read(alice, Map.of(), now()), List.of())
+                .contains("<td data-label='Unread'>1</td>"));
+
+        group.advance(MINUTE);
+        assertShown("subscription_lag", name, "1 unread message, of which the first expires in 8 min");
+        group.advance(MINUTE.multipliedBy(8));
+        assertShown("subscription_lag", name, "0 unread messages, and 1 lost message");
+        alice.call(new DeleteSubscription("orders", "billing", Optional.empty()));
         assertEquals(List.of(), status());
     }
 }

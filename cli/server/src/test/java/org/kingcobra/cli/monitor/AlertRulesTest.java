@@ -504,7 +504,7 @@ class AlertRulesTest {
     @CsvSource({
         "1, KeySuspended@x MemberAlarmed@x SensorEquivocated@x SensorAlarmed@x SensorSilent@x SensorDrifts@x DetectionOff@x"
                 + " StaleChannel@x TypeWithoutSellers@x SilentArbiters@x WorkKeepsFailing@x WorkOverdue@x CaseWaits@x"
-                + " QueueBacklog@x AssetUnbalanced@x RequestIdsForgotten@x",
+                + " QueueBacklog@x SubscriptionLags@x AssetUnbalanced@x RequestIdsForgotten@x",
         "4, ''"
     })
     void eachKindOfWarningHasAnAlertThatOneReplicaOfFourCannotRaise(int scraped, String alerts) throws Exception {

@@ -1,6 +1,7 @@
 package org.kingcobra.cli.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -42,9 +43,12 @@ import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
 import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.PublishMessage;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.OpenSubscription;
 import org.kingcobra.market.MessagingCommands.QueueBacklog;
 
 /** Real detections of a harness, as a replica's metrics report them. */
@@ -85,7 +89,8 @@ class ServiceMetersTest {
                 List.of(new QueueHealth(
                         new QueueBacklog("jobs", ClientId.AUTHORITY, /* isOfStaff= */ true, 1, 0, 0, Optional.empty()),
                         Finding.Owner.NAMED,
-                        Optional.empty())));
+                        Optional.empty())),
+                List.of());
         return ServiceHealth.of(waiting, List.of());
     }
 
@@ -116,6 +121,25 @@ class ServiceMetersTest {
     void aServiceReportsTheAgeOfItsOldestOverdueWork() {
         String text = scrape(() -> withWaitingWork("shop"));
         assertTrue(text.contains("kingcobra_overdue_work_seconds{replica=\"0\",service=\"shop\"} 120.0"), text);
+    }
+
+    @Test
+    void aSubscriptionReportsItsLagUnlessItsClientIsUnknown() {
+        Client alice = town.client("alice");
+        alice.call(new CreateTopic("orders"));
+        alice.call(new OpenSubscription("orders", "billing"));
+        town.client("mallory").call(new OpenSubscription("orders", "spam"));
+        alice.call(new PublishMessage("orders", ByteString.EMPTY));
+
+        assertLinesMatch(
+                List.of(
+                        "kingcobra_subscription_expiry_seconds.*subscription=.billing.,topic=.orders.} 604860.0",
+                        "kingcobra_subscription_lost_messages.* 0.0",
+                        "kingcobra_subscription_unread_messages.* 1.0"),
+                scrape(() -> ServiceHealth.read(harness.client("reader")::call, names, now()))
+                        .lines()
+                        .filter(line -> line.startsWith("kingcobra_subscription"))
+                        .toList());
     }
 
     @Test
