@@ -377,7 +377,7 @@ groups:
         for: 1m
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "The queue {{ $labels.subject }} has an item older than 15 minutes, or a dead letter. Run kingcobra status, and check its workers."
+          summary: "The queue {{ $labels.subject }} is full, or has an item older than 15 minutes or a dead letter. Run kingcobra status, and check its workers."
       - alert: KingCobraSubscriptionLags
         expr: job_subject:kingcobra_service_warnings:max{kind="subscription_lag"}
         for: 1m

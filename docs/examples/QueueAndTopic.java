@@ -31,7 +31,7 @@ public class QueueAndTopic {
             }
             alice.call(new GrantRight("jobs", Right.ENQUEUE, new Grantee.OneClient(bob.id())));
             alice.call(new CreateTopic("news"));
-            bob.call(new OpenSubscription("news", "printer"));
+            bob.call(new OpenTopicSubscription("news", "printer"));
             alice.call(new PublishMessage("news", ByteString.copyFromUtf8("open on Sunday")));
             var heard = new CompletableFuture<String>();
             try (Subscriber news = Subscriber.start(

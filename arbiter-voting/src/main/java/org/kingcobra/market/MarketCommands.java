@@ -446,7 +446,7 @@ public final class MarketCommands {
 
     /**
      * Subscribes to a topic without a name, and answers with the number of its next message. See also
-     * {@link MessagingCommands.OpenSubscription}.
+     * {@link MessagingCommands.OpenTopicSubscription}.
      *
      * @param topic the topic's name
      */
@@ -458,7 +458,7 @@ public final class MarketCommands {
     }
 
     /**
-     * Ends the subscription without a name, also one to a deleted topic. See also {@link MessagingCommands.DeleteSubscription}.
+     * Ends the subscription without a name, also one to a deleted topic. See also {@link MessagingCommands.DeleteTopicSubscription}.
      *
      * @param topic the topic's name
      */

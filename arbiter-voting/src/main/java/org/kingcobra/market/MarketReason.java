@@ -22,6 +22,20 @@ enum MarketReason implements Reason {
     RIGHT_MISSING("this client lacks the right {0} to {1}: its owner can grant it with GrantRight"),
     SHORT_RETENTION_UNCONFIRMED("a retention of less than a day would delete the topic's messages for good:"
             + " check its unit, where m means minutes, or set isConfirmed"),
+    NO_ROOM_BESIDE_TOPIC(
+            "items and messages may not use the last quarter of the sender's storage, which stays free for payments."
+                    + " The largest known user is the topic {0} with {1} bytes: shorten its retention with SetRetention, or raise the"
+                    + " sender's allowance or storedMebibytesMax"),
+    NO_ROOM_BESIDE_QUEUE(
+            "items and messages may not use the last quarter of the sender's storage, which stays free for payments."
+                    + " The largest known user is the queue {0} with {1} bytes: start its workers and discard its dead letters, or raise the"
+                    + " sender's allowance or storedMebibytesMax"),
+    OWNED_BY_CUSTOMER(
+            "{0} belongs to the customer {1}, who can read and change all of it: choose another name, or accept that"
+                    + " with TrustOwner"),
+    CAPACITY_REACHED(
+            "the queue holds its capacity of {0} items: start its workers, or raise capacityItems with ConfigureQueue"),
+
     MAY_NOT_TRADE("client {0} may not trade"),
     TYPE_TERMS_DIFFER("the type's terms differ from those of the order: look it up again"),
     SIZE_LIMITS_DIFFER(

@@ -62,7 +62,7 @@ public enum MarketStatus {
     GOODS_TOO_LARGE,
 
     TOPIC_UNKNOWN,
-    /** A client outside the sender's party has, or had, a queue or topic of this name. Choose another name. */
+    /** A customer, or a client outside the sender's party, has or had a queue or topic of this name. Choose another name. */
     NAME_TAKEN,
     /** The owner of the queue or topic has not granted the client this right. */
     RIGHT_NOT_GRANTED,

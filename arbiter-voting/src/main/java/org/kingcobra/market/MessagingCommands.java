@@ -88,6 +88,22 @@ public final class MessagingCommands {
     }
 
     /**
+     * Lets the staff of the sender's party use a right to a queue or topic that a customer owns. They are otherwise refused as
+     * {@link MarketStatus#NAME_TAKEN}, because anybody can become a customer, and take a name that the staff relies on. It grants no right.
+     * Only the staff may send it.
+     *
+     * @param name the name of the queue or topic, which need not exist yet
+     * @param right the right that the staff may use
+     * @param owner the customer that must own it; empty to end the trust
+     */
+    public record TrustOwner(String name, Right right, Optional<ClientId> owner) implements Command<Done> {
+        /** Checks the values against the {@link MarketLimits}. */
+        public TrustOwner {
+            MarketArguments.name("queue or topic", name);
+        }
+    }
+
+    /**
      * Asks for at most {@link MarketLimits#LISTED_GRANTS} holders of a right. Only the owner and the staff of its party may ask.
      *
      * @param name the name of the queue or topic
@@ -402,6 +418,7 @@ public final class MessagingCommands {
      * @param claimed the items that are leased, or wait for a retry
      * @param deadLetters the items that have used all their deliveries
      * @param oldest when the oldest ready or claimed item arrived; empty if there is none, or if that time is unknown
+     * @param capacity the depth at which the queue refuses further items
      */
     public record QueueBacklog(
             String queue,
@@ -410,7 +427,30 @@ public final class MessagingCommands {
             long ready,
             long claimed,
             long deadLetters,
-            Optional<Instant> oldest) {
+            Optional<Instant> oldest,
+            @Since(3) int capacity) {
+        /**
+         * The contents of a queue that only the storage quotas limit.
+         *
+         * @param queue the queue's name
+         * @param owner the client that has created the queue
+         * @param isOfStaff whether the owner's party vouches for it
+         * @param ready the items that can be claimed now
+         * @param claimed the items that are leased, or wait for a retry
+         * @param deadLetters the items that have used all their deliveries
+         * @param oldest when the oldest ready or claimed item arrived
+         */
+        @SuppressWarnings("ParameterNumber") // It is the record's earlier form.
+        public QueueBacklog(
+                String queue,
+                ClientId owner,
+                boolean isOfStaff,
+                long ready,
+                long claimed,
+                long deadLetters,
+                Optional<Instant> oldest) {
+            this(queue, owner, isOfStaff, ready, claimed, deadLetters, oldest, MarketLimits.QUEUE_ITEMS);
+        }
         /**
          * The items that are not acknowledged yet, without dead letters.
          *
@@ -462,15 +502,15 @@ public final class MessagingCommands {
      * @param topic the topic's name
      * @param subscription tells the subscriptions of one client apart; an empty string for that of {@link MarketCommands.Subscribe}
      */
-    public record OpenSubscription(String topic, String subscription) implements Command<OpenedSubscription> {
+    public record OpenTopicSubscription(String topic, String subscription) implements Command<OpenedSubscription> {
         /** Checks the values against the {@link MarketLimits}. */
-        public OpenSubscription {
+        public OpenTopicSubscription {
             MarketArguments.subscription(topic, subscription);
         }
     }
 
     /**
-     * The answer to {@link OpenSubscription}.
+     * The answer to {@link OpenTopicSubscription}.
      *
      * @param topic the topic's name
      * @param subscription the subscription's name
@@ -486,10 +526,10 @@ public final class MessagingCommands {
      * @param subscription the subscription's name, or an empty string
      * @param subscriber the client that has subscribed; empty for the sender
      */
-    public record DeleteSubscription(String topic, String subscription, Optional<ClientId> subscriber)
+    public record DeleteTopicSubscription(String topic, String subscription, Optional<ClientId> subscriber)
             implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
-        public DeleteSubscription {
+        public DeleteTopicSubscription {
             MarketArguments.subscription(topic, subscription);
         }
     }
@@ -551,7 +591,7 @@ public final class MessagingCommands {
      * Asks for the {@link MarketLimits#LISTED_SUBSCRIPTIONS} subscriptions of the client's party that most need attention. Those of its
      * staff come first. Among each, those that have lost messages come first, and then those that are closest to a loss.
      */
-    public record ListSubscriptions() implements Query<List<SubscriptionLag>> {}
+    public record ListTopicSubscriptions() implements Query<List<SubscriptionLag>> {}
 
     /**
      * How far a subscription is behind its topic.

@@ -71,8 +71,9 @@ final class QueueMigration {
     QueueBacklog backlog(String name) {
         ClientId owner = names.owner(name).orElseThrow();
         int leased = claimed.withPrefix(name).size();
-        int items = names.get(name).orElseThrow().items;
-        return new QueueBacklog(name, owner, store.isOfStaff(owner), items - leased, leased, 0, Optional.empty());
+        WorkQueue old = names.get(name).orElseThrow();
+        return new QueueBacklog(
+                name, owner, store.isOfStaff(owner), old.items - leased, leased, 0, Optional.empty(), old.capacity);
     }
 
     /** Some of the queues that have ready items, and are not converted yet. */

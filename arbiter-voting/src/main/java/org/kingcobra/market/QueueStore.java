@@ -136,6 +136,7 @@ final class QueueStore {
 
     private final Definition service;
     private final Rights rights;
+    private final MessageRoom room;
     private final ServiceMap<String, QueueState> states;
     private final ServiceMap<QueueRank, Done> ranks;
     private final ServiceMap<ItemKey, StoredItem> items;
@@ -144,8 +145,9 @@ final class QueueStore {
     private final ServiceMap<ItemKey, Delivery> suspectItems;
     private final ServiceMap<ItemKey, Delivery> deadItems;
 
-    QueueStore(Definition market, Rights rights) {
+    QueueStore(Definition market, Rights rights, MessageRoom room) {
         this.rights = rights;
+        this.room = room;
         service = market.since(2);
         states = service.map("queue-states", String.class, QueueState.class);
         ranks = service.map("queue-ranks", QueueRank.class, Done.class);
@@ -226,6 +228,7 @@ final class QueueStore {
     /** One queue during one request. A command must end with {@link #save} or {@link #delete}. */
     final class OpenQueue {
         private final QueueState before;
+        private final MessageRoom.Removals removals;
         private QueueRules rules;
         private long nextNumber;
         private long cursor;
@@ -239,6 +242,7 @@ final class QueueStore {
 
         private OpenQueue(QueueState state) {
             before = state;
+            removals = room.removals(Destination.queue(state.rank.name));
             rules = state.rules;
             nextNumber = state.nextNumber;
             cursor = state.cursor;
@@ -287,6 +291,7 @@ final class QueueStore {
             long number = Math.max(nextNumber, call.advanced().idFloor());
             long nowMicros = call.advanced().nowMicros();
             items.put(key(number), new StoredItem(call.client(), nowMicros, body));
+            room.add(Destination.queue(name()), before.owner, number, body.size(), call);
             if (ready + leased == 0) {
                 oldestMicros = Optional.of(nowMicros);
             }
@@ -392,7 +397,7 @@ final class QueueStore {
         /** Deletes an item that has no state any more. */
         void remove(long number) {
             oldestMicros = Optional.empty();
-            items.remove(key(number));
+            removals.count(number, items.remove(key(number)).orElseThrow().body.size());
         }
 
         boolean isLast(Delivery delivery) {
@@ -457,7 +462,8 @@ final class QueueStore {
             Optional<Instant> oldest = Optional.of(before.rank.oldestMicros)
                     .filter(micros -> micros != 0 && micros != NO_ITEM)
                     .map(micros -> Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
-            return new QueueBacklog(name(), before.owner, !before.rank.isOfCustomer, ready, leased, dead, oldest);
+            return new QueueBacklog(
+                    name(), before.owner, !before.rank.isOfCustomer, ready, leased, dead, oldest, rules.capacity);
         }
 
         /** No item before this number is ready or leased. */
@@ -492,6 +498,7 @@ final class QueueStore {
                     oldestMicros.orElseGet(this::findOldestMicros),
                     name());
             ItemCounts counts = new ItemCounts(ready, returned, leased, dead, suspects);
+            removals.save(call);
             MarketService.onAccountOf(before.owner, call, () -> {
                 states.put(name(), new QueueState(before.id, before.owner, rules, nextNumber, cursor, counts, rank));
                 if (!rank.equals(before.rank)) {
@@ -508,6 +515,7 @@ final class QueueStore {
         /** Deletes the queue, and returns the first number that it has not used. */
         long delete(Invocation call) {
             states.remove(name());
+            room.forget(Destination.queue(name()));
             unlist(before.rank);
             QueueCleanup cleanup = new QueueCleanup(before.id, Math.min(firstOpenNumber(), firstIn(deadItems, dead)));
             MarketService.onAccountOf(before.owner, call, () -> clean(cleanup, call));

@@ -16,6 +16,7 @@ import org.kingcobra.market.MessagingCommands.Grantee;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
 import org.kingcobra.market.MessagingCommands.RevokeRight;
 import org.kingcobra.market.MessagingCommands.Right;
+import org.kingcobra.market.MessagingCommands.TrustOwner;
 
 /**
  * Decides who may use a queue or a topic, and who may reuse the name of a deleted one.
@@ -36,14 +37,19 @@ final class Rights {
 
     private record GrantCleanup(Destination destination, long deletions) {}
 
+    private record TrustKey(ClientId account, String name, Right right) {}
+
     private final Definition service;
     private final ServiceMap<Destination, FormerName> formerNames;
     private final ServiceMap<GrantKey, Done> grants;
+    private final ServiceMap<TrustKey, ClientId> trustedOwners;
 
     Rights(Definition service) {
         this.service = service.since(2);
         formerNames = this.service.map("former-names", Destination.class, FormerName.class);
         grants = this.service.map("grants", GrantKey.class, Done.class);
+        trustedOwners = service.since(3).map("trusted-owners", TrustKey.class, ClientId.class);
+        service.since(3).action(TrustOwner.class, this::trust);
         this.service.timer(GrantCleanup.class, this::removeGrants);
     }
 
@@ -73,6 +79,12 @@ final class Rights {
                     .map(GrantKey::grantee)
                     .toList();
         });
+    }
+
+    private void trust(TrustOwner command, Invocation call) {
+        call.require(call.isInOpenGroup() || call.isStaffOf(call.client()), MarketStatus.NOT_THE_OWNER);
+        TrustKey key = new TrustKey(service.accountOf(call.client()), command.name(), command.right());
+        command.owner().ifPresentOrElse(owner -> trustedOwners.put(key, owner), () -> trustedOwners.remove(key));
     }
 
     private static boolean isKnown(Grantee grantee, Invocation call) {
@@ -131,6 +143,26 @@ final class Rights {
         }
     }
 
+    /** Checks the right of a command. A customer's grant does not show that the staff means to deal with that customer. */
+    void requireUse(Right right, String name, ClientId owner, Invocation call) {
+        require(right, name, owner, call);
+        if (isCustomersAgainstStaff(owner, call)
+                && !trustedOwners
+                        .get(new TrustKey(service.accountOf(call.client()), name, right))
+                        .equals(Optional.of(owner))) {
+            throw ownedByCustomer(name, owner);
+        }
+    }
+
+    private static boolean isCustomersAgainstStaff(ClientId owner, Invocation call) {
+        return !owner.equals(call.client()) && call.advanced().onBehalfOf(owner).isCustomer() && !call.isCustomer();
+    }
+
+    private static RefusedException ownedByCustomer(String name, ClientId owner) {
+        return new RefusedException(
+                MarketStatus.NAME_TAKEN, MarketReason.OWNED_BY_CUSTOMER.with(name, owner.abbreviated()));
+    }
+
     /** Whether a client may read the events about a name. Everybody may wait for a name that has never had an owner. */
     boolean mayListen(Right right, String name, Optional<ClientId> owner, Requester reader) {
         return owner.or(() -> formerNames.get(Destination.of(name, right)).map(FormerName::owner))
@@ -139,12 +171,15 @@ final class Rights {
     }
 
     /**
-     * Refuses a name that belongs to an outsider. A program that ignores "already exists" must not go on with that outsider's queue.
+     * Refuses a name that belongs to an outsider or a customer. A program that ignores "already exists" must not go on with that outsider's queue.
      *
      * @param owner its present owner, if it has one
      * @return the first number for a new queue or topic of that name
      */
     long requireAvailable(Destination destination, Optional<ClientId> owner, Invocation call) {
+        if (owner.isPresent() && isCustomersAgainstStaff(owner.get(), call)) {
+            throw ownedByCustomer(destination.name(), owner.get());
+        }
         Optional<FormerName> former = formerNames.get(destination);
         Optional<ClientId> holder = owner.or(() -> former.map(FormerName::owner));
         call.require(

@@ -1,6 +1,7 @@
 package org.kingcobra.market;
 
 import com.google.common.collect.Iterators;
+import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -75,13 +76,15 @@ final class TopicLog {
     private record TopicCleanup(String topic, long fromNumber, long endNumber) {}
 
     private final Definition service;
+    private final MessageRoom room;
     private final LeasedMap<String, Topic> topics;
     private final ServiceMap<NamedPosition, TopicMessage> messages;
     private final ServiceIndex<String, NamedPosition, TopicMessage> messagesByType;
     /** The end times of the periods before the newest, by the number that follows their last message. */
     private final ServiceMap<NamedPosition, Long> periodEnds;
 
-    TopicLog(Definition service, LeasedMap<String, Topic> topics) {
+    TopicLog(Definition service, LeasedMap<String, Topic> topics, MessageRoom room) {
+        this.room = room;
         this.service = service;
         this.topics = topics;
         messages = service.map("messages", NamedPosition.class, TopicMessage.class);
@@ -98,6 +101,7 @@ final class TopicLog {
         TopicMessage message =
                 new TopicMessage(number, call.advanced().ordered().operation(), command.body(), command.type());
         messages.put(new NamedPosition(name, number), message);
+        room.add(Destination.topic(name), owner, number, message.body().size(), call);
         long periodEnd = topic.periodEndMicros;
         if (runningMicros(call) >= periodEnd && call.advanced().nowMicros() > 0) {
             if (periodEnd > 0 && topic.firstNumber < topic.nextNumber) {
@@ -163,7 +167,7 @@ final class TopicLog {
             if (oldest.isEmpty() || oldest.get().endMicros + topic.keptMicros() > runningMicros(call)) {
                 break;
             }
-            long first = remove(name, topic.firstNumber, oldest.get().endNumber, budget);
+            long first = remove(name, topic.firstNumber, oldest.get().endNumber, budget, call);
             topic = topic.with(first, topic.nextNumber, topic.periodEndMicros);
         }
         save(
@@ -175,13 +179,14 @@ final class TopicLog {
 
     /** Removes the messages of a deleted topic gradually. A later topic of that name has higher numbers. */
     void delete(String name, Topic topic, ClientId owner, Invocation call) {
+        room.forget(Destination.topic(name));
         topic.expiry.ifPresent(call::cancel);
         MarketService.onAccountOf(
                 owner, call, () -> clean(new TopicCleanup(name, topic.firstNumber, topic.nextNumber), call));
     }
 
     private void clean(TopicCleanup cleanup, Invocation call) {
-        long next = remove(cleanup.topic, cleanup.fromNumber, cleanup.endNumber, PageBudget.ofCleanup());
+        long next = remove(cleanup.topic, cleanup.fromNumber, cleanup.endNumber, PageBudget.ofCleanup(), call);
         if (next < cleanup.endNumber) {
             call.advanced()
                     .afterRunningMicros(
@@ -190,22 +195,30 @@ final class TopicLog {
     }
 
     /** Removes messages and their periods within a budget, and returns the number at which to continue. */
-    private long remove(String name, long fromNumber, long endNumber, PageBudget budget) {
+    private long remove(String name, long fromNumber, long endNumber, PageBudget budget, Invocation call) {
         Iterator<NamedPosition> keys = from(messages, name, fromNumber)
                 .before(new NamedPosition(name, endNumber))
                 .keys()
                 .iterator();
+        MessageRoom.Removals removals = room.removals(Destination.topic(name));
         long next = fromNumber;
-        while (budget.hasRoom()) {
-            if (!keys.hasNext()) {
-                return endNumber;
-            }
+        while (budget.hasRoom() && keys.hasNext()) {
             NamedPosition key = keys.next();
-            budget.count(messages.remove(key).orElseThrow().body());
+            ByteString body = messages.remove(key).orElseThrow().body();
+            budget.count(body);
+            removals.count(key.number(), body.size());
             next = key.number() + 1;
             periodEnds.remove(new NamedPosition(name, next));
         }
-        return next;
+        removals.save(call);
+        return budget.hasRoom() ? endNumber : next;
+    }
+
+    /** A message that is neither expired nor deleted. Those of a deleted topic stay in the map for a while. */
+    Optional<TopicMessage> find(String name, long number) {
+        return topics.get(name)
+                .filter(topic -> number >= topic.firstNumber)
+                .flatMap(_ -> messages.get(new NamedPosition(name, number)));
     }
 
     /** The messages of other types add nothing to the cost. */

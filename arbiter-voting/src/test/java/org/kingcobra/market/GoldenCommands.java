@@ -45,7 +45,7 @@ import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
-import org.kingcobra.market.MessagingCommands.DeleteSubscription;
+import org.kingcobra.market.MessagingCommands.DeleteTopicSubscription;
 import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
 import org.kingcobra.market.MessagingCommands.FetchDeadLetters;
@@ -55,16 +55,17 @@ import org.kingcobra.market.MessagingCommands.Grantee;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
 import org.kingcobra.market.MessagingCommands.ListQueues;
-import org.kingcobra.market.MessagingCommands.ListSubscriptions;
+import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
-import org.kingcobra.market.MessagingCommands.OpenSubscription;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
 import org.kingcobra.market.MessagingCommands.RetryItems;
 import org.kingcobra.market.MessagingCommands.RevokeRight;
 import org.kingcobra.market.MessagingCommands.Right;
 import org.kingcobra.market.MessagingCommands.SetRetention;
 import org.kingcobra.market.MessagingCommands.StorePosition;
+import org.kingcobra.market.MessagingCommands.TrustOwner;
 import org.kingcobra.testing.StubClient;
 
 /** One example of every command as the client writes it. */
@@ -172,9 +173,10 @@ final class GoldenCommands {
                 .put("set-retention", new SetRetention("news", minute))
                 .put("look-up-position", new LookUpPosition("news"))
                 .put("store-position", new StorePosition("news", 7))
-                .put("open-subscription", new OpenSubscription("news", "billing"))
-                .put("delete-subscription", new DeleteSubscription("news", "billing", Optional.of(SELLER)))
-                .put("subscriptions", new ListSubscriptions())
+                .put("open-subscription", new OpenTopicSubscription("news", "billing"))
+                .put("delete-subscription", new DeleteTopicSubscription("news", "billing", Optional.of(SELLER)))
+                .put("subscriptions", new ListTopicSubscriptions())
+                .put("trust-owner", new TrustOwner("work", Right.ENQUEUE, Optional.of(SELLER)))
                 .buildOrThrow()
                 .forEach((name, request) -> commands.put(name, NamedRequest.payloadOf(request)));
     }

@@ -48,7 +48,7 @@ import org.kingcobra.market.MarketEvents.TypedMessage;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
-import org.kingcobra.market.MessagingCommands.DeleteSubscription;
+import org.kingcobra.market.MessagingCommands.DeleteTopicSubscription;
 import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
@@ -57,16 +57,17 @@ import org.kingcobra.market.MessagingCommands.Grantee;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
 import org.kingcobra.market.MessagingCommands.ListQueues;
-import org.kingcobra.market.MessagingCommands.ListSubscriptions;
+import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
-import org.kingcobra.market.MessagingCommands.OpenSubscription;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
 import org.kingcobra.market.MessagingCommands.RetryItems;
 import org.kingcobra.market.MessagingCommands.RevokeRight;
 import org.kingcobra.market.MessagingCommands.Right;
 import org.kingcobra.market.MessagingCommands.SetRetention;
 import org.kingcobra.market.MessagingCommands.StorePosition;
+import org.kingcobra.market.MessagingCommands.TrustOwner;
 
 /** The access to queues and topics in a group of parties. */
 class RightsTest {
@@ -138,7 +139,7 @@ class RightsTest {
             case SUBSCRIBE ->
                 List.of(
                         new Subscribe("jobs"),
-                        new OpenSubscription("jobs", "own"),
+                        new OpenTopicSubscription("jobs", "own"),
                         new FetchMessages("jobs", 1, 1),
                         new LookUpPosition("jobs"),
                         new StorePosition("jobs", 1));
@@ -307,13 +308,13 @@ class RightsTest {
     void aPartySeesAndEndsOnlyItsOwnSubscriptions() {
         Client partner = staff("bolt", "partner");
         office.call(new GrantRight("jobs", Right.SUBSCRIBE, new Grantee.OneClient(partner.id())));
-        partner.call(new OpenSubscription("jobs", "billing"));
-        assertEquals(1, group.client("bolt").call(new ListSubscriptions()).size());
-        assertEquals(List.of(), group.client("cedar").call(new ListSubscriptions()));
+        partner.call(new OpenTopicSubscription("jobs", "billing"));
+        assertEquals(1, group.client("bolt").call(new ListTopicSubscriptions()).size());
+        assertEquals(List.of(), group.client("cedar").call(new ListTopicSubscriptions()));
         office.call(new RevokeRight("jobs", Right.SUBSCRIBE, new Grantee.OneClient(partner.id())));
-        assertEquals(List.of(), partner.call(new ListSubscriptions()));
+        assertEquals(List.of(), partner.call(new ListTopicSubscriptions()));
 
-        DeleteSubscription end = new DeleteSubscription("jobs", "billing", Optional.of(partner.id()));
+        DeleteTopicSubscription end = new DeleteTopicSubscription("jobs", "billing", Optional.of(partner.id()));
         assertRefused(MarketStatus.NOT_THE_OWNER, office, end);
         group.client("bolt").call(end);
     }
@@ -322,7 +323,7 @@ class RightsTest {
     @Tag("full")
     void theMostSubscriptionsThatAQueryExaminesFitItsWorkLimit() {
         for (int i = 0; i <= MarketLimits.EXAMINED_SUBSCRIPTIONS; i++) {
-            office.call(new OpenSubscription("jobs", "s".repeat(60) + i));
+            office.call(new OpenTopicSubscription("jobs", "s".repeat(60) + i));
             if (i % 100 == 0) {
                 office.call(new PublishMessage("jobs", TEXT));
                 group.advance(Duration.ofMinutes(2));
@@ -330,6 +331,62 @@ class RightsTest {
         }
         assertEquals(
                 11,
-                group.client("acme").call(new ListSubscriptions()).getFirst().unread());
+                group.client("acme")
+                        .call(new ListTopicSubscriptions())
+                        .getFirst()
+                        .unread());
+    }
+
+    @Test
+    void theStaffUsesTheQueueOrTopicOfACustomerOnlyOnPurpose() {
+        office.call(new DeleteQueue("jobs"));
+        office.call(new DeleteTopic("jobs"));
+        Client ann = customer("acme", "ann");
+        for (Command<?> create : List.of(new CreateQueue("jobs"), new CreateTopic("jobs"))) {
+            ann.call(create);
+            assertRefused(MarketStatus.NAME_TAKEN, office, create);
+        }
+        Client rival = staff("bolt", "rival");
+        for (Right right : Right.values()) {
+            ann.call(new GrantRight("jobs", right, new Grantee.Everybody()));
+            Request<?> use = requestsOf(right).getFirst();
+            assertRefused(MarketStatus.NOT_THE_OWNER, ann, new TrustOwner("jobs", right, Optional.of(ann.id())));
+            office.call(new TrustOwner("jobs", right, Optional.of(rival.id())));
+            assertRefused(MarketStatus.NAME_TAKEN, office, use);
+            group.client("acme").call(new TrustOwner("jobs", right, Optional.of(ann.id())));
+            assertTrue(office.submit(use).join().isDone(), use::toString);
+            assertRefused(MarketStatus.NAME_TAKEN, rival, use);
+        }
+        group.client("acme").call(new DeleteQueue("jobs"));
+        office.call(new CreateQueue("jobs"));
+    }
+
+    @Test
+    void messagesLeaveRoomForOtherCommandsAndTheRefusalNamesTheLargestUser() {
+        Client ann = customer("acme", "ann");
+        ann.call(new CreateTopic("log"));
+        ann.call(new CreateQueue("mail"));
+        ann.call(new Enqueue("mail", TEXT));
+        for (int bytes = MarketLimits.MESSAGE_BYTES; bytes > 0; bytes /= 2) {
+            PublishMessage message = new PublishMessage("log", ByteString.copyFrom(new byte[bytes]));
+            while (ann.submit(message).join().isDone()) {
+                assertTrue(group.sequence() < 9_999);
+            }
+        }
+        String refusal = ann.submit(
+                        new Enqueue("mail", TEXT.concat(TEXT).concat(TEXT).concat(TEXT)))
+                .join()
+                .explanation();
+        assertTrue(refusal.matches(".*the topic log with \\d{4,} bytes.*SetRetention.*"), refusal);
+        ann.call(new MarketCommands.MakeSuggestion("x".repeat(MarketLimits.SUGGESTION_CHARACTERS)));
+
+        group.advance(Duration.ofDays(8));
+        Enqueue large = new Enqueue("mail", ByteString.copyFrom(new byte[MarketLimits.MESSAGE_BYTES]));
+        while (ann.submit(large).join().isDone()) {
+            assertTrue(group.sequence() < 99_999);
+        }
+        refusal = ann.submit(new PublishMessage("log", large.body())).join().explanation();
+
+        assertTrue(refusal.contains("the queue mail with"), refusal);
     }
 }

@@ -13,9 +13,9 @@ import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.FetchMessages;
 import org.kingcobra.market.MarketCommands.PublishMessage;
 import org.kingcobra.market.MarketCommands.Subscribe;
-import org.kingcobra.market.MessagingCommands.ListSubscriptions;
+import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
-import org.kingcobra.market.MessagingCommands.OpenSubscription;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 import org.kingcobra.market.MessagingCommands.StorePosition;
 import org.kingcobra.market.typed.Subscriber;
 import org.kingcobra.market.typed.SubscriberLoop;
@@ -32,8 +32,8 @@ class SubscriberLoopTest {
     }
 
     private SubscriberLoop start(String name, Subscriber.Handler handler) {
-        SubscriberLoop loop =
-                new SubscriberLoop(client, client.call(new OpenSubscription("orders", name)), handler, handlers::add);
+        SubscriberLoop loop = new SubscriberLoop(
+                client, client.call(new OpenTopicSubscription("orders", name)), handler, handlers::add);
         loop.start();
         return loop;
     }
@@ -83,7 +83,7 @@ class SubscriberLoopTest {
     void aSubscriberThatWasTakenOverStopsAndMovesNoPosition() {
         SubscriberLoop first = start("billing");
         publish(2);
-        client.call(new OpenSubscription("orders", "billing"));
+        client.call(new OpenTopicSubscription("orders", "billing"));
         runHandlers();
         assertTrue(first.stopped().isDone());
         assertEquals(1, client.call(new LookUpPosition("orders", "billing")));
@@ -106,9 +106,9 @@ class SubscriberLoopTest {
         client.call(new Subscribe("orders"));
         publish(3);
         client.call(new FetchMessages("orders", 1, 2));
-        assertEquals(1, client.call(new ListSubscriptions()).getFirst().unread());
+        assertEquals(1, client.call(new ListTopicSubscriptions()).getFirst().unread());
         client.call(new StorePosition("orders", 2));
         client.call(new FetchMessages("orders", 2, 9));
-        assertEquals(2, client.call(new ListSubscriptions()).getFirst().unread());
+        assertEquals(2, client.call(new ListTopicSubscriptions()).getFirst().unread());
     }
 }

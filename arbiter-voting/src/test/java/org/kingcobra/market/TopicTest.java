@@ -11,6 +11,7 @@ import static org.kingcobra.market.MarketBench.done;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -19,7 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.events.EventPosition;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -303,6 +309,59 @@ class TopicTest {
         done(bella.submit(new CreateTopic("news")));
         bench.refused(MarketStatus.TOPIC_UNKNOWN, () -> boris.submit(new Subscribe("t0")));
         done(boris.submit(new Subscribe("t1")));
+    }
+
+    private <E> List<E> followed(Class<E> type, String subject) throws InterruptedException {
+        List<E> events = new ArrayList<>();
+        try (var follower = EventFollower.of(boris, MarketService.NAME, subject, type)) {
+            follower.seek(EventPosition.START);
+            EventPage<E> page;
+            do {
+                page = follower.next();
+                page.events().forEach(event -> events.add(event.value()));
+            } while (!page.isCaughtUp());
+        }
+        return events;
+    }
+
+    @Test
+    void anEventLastsNoLongerThanItsMessage() throws InterruptedException {
+        bella.call(new CreateTopic("news"));
+        bella.call(new PublishMessage("news", bytes("expired"), "pay"));
+        bench.harness.advance(Duration.ofDays(8));
+        bella.call(new PublishMessage("news", bytes("kept"), "pay"));
+        assertEquals(
+                List.of(bytes("kept")),
+                followed(TopicMessage.class, "news").stream()
+                        .map(TopicMessage::body)
+                        .toList());
+        assertEquals(
+                List.of(bytes("kept")),
+                followed(TypedMessage.class, "news/pay").stream()
+                        .map(typed -> typed.message().body())
+                        .toList());
+
+        IntStream.range(0, 3).forEach(_ -> bench.repeat(BELLA, 400, new PublishMessage("news", bytes("deleted"))));
+        bella.call(new DeleteTopic("news"));
+        assertEquals(List.of(), followed(TopicMessage.class, "news"));
+        bella.call(new CreateTopic("news"));
+        assertEquals(List.of(), followed(TopicMessage.class, "news"));
+    }
+
+    @Test
+    void aBodyIsStoredOnceAndStillReachesItsFollowers() throws InterruptedException {
+        StorageBudget storage =
+                bench.harness.unwrap(BatchExecutor.class).state().storage();
+        ByteString large = ByteString.copyFrom(new byte[MarketLimits.MESSAGE_BYTES]);
+        bella.call(new CreateTopic("news"));
+        long before = storage.usedBytes();
+        IntStream.range(0, 5).forEach(_ -> bella.call(new PublishMessage("news", large, "scan")));
+        assertEquals(5, (storage.usedBytes() - before) / large.size());
+        assertEquals(
+                Collections.nCopies(5, large),
+                followed(TopicMessage.class, "news").stream()
+                        .map(TopicMessage::body)
+                        .toList());
     }
 
     private void publish(int count, ByteString body) {

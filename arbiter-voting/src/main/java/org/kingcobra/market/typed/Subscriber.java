@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.market.MarketEvents.TopicMessage;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
-import org.kingcobra.market.MessagingCommands.OpenSubscription;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 
 /**
  * Passes the messages of a topic to a handler in their order, and goes on where its subscription has stopped before.
@@ -78,7 +78,7 @@ public final class Subscriber implements AutoCloseable {
      * @throws ClientException if the group does not answer
      */
     public static Subscriber start(Client client, String topic, String name, Handler handler) {
-        OpenSubscription open = new OpenSubscription(topic, name);
+        OpenTopicSubscription open = new OpenTopicSubscription(topic, name);
         Key key = new Key(client.groupId(), client.id(), topic, name);
         Subscriber subscriber = new Subscriber(client);
         for (Subscriber other = OPEN.putIfAbsent(key, subscriber);

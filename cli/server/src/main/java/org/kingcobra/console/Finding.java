@@ -92,12 +92,13 @@ public record Finding(
                 "The money stays locked: start or enroll arbiters, or let the authority decide."),
         QUEUE_BACKLOG(
                 WARNING,
-                "# queue|queues has|have old items or dead letters",
-                "Start or repair its workers, and let its owner requeue or discard the dead letters."),
+                "# queue|queues has|have old items, dead letters or no room",
+                "Start or repair its workers. Its owner can raise the capacity with market.ConfigureQueue,"
+                        + " and read the errors of dead letters with market.FetchDeadLetters."),
         SUBSCRIPTION_LAG(
                 WARNING,
                 "# subscription|subscriptions is|are losing messages, or close to it",
-                "Start or repair its subscriber, gain time with market.SetRetention, or end it with market.DeleteSubscription."),
+                "Start or repair its subscriber, gain time with market.SetRetention, or end it with market.DeleteTopicSubscription."),
         SUSPENDED_KEY(WARNING, "# key|keys is|are suspended", "See kingcobra client verdicts."),
         ALARMED_MEMBER(
                 WARNING,

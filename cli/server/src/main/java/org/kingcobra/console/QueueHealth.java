@@ -26,10 +26,10 @@ public record QueueHealth(QueueBacklog backlog, Owner owner, Optional<Duration> 
                 backlog.oldest().map(arrival -> Duration.between(arrival, Comparators.max(arrival, now))));
     }
 
-    /** It is present if the queue has a dead letter or an old item. */
+    /** It is present if the queue is full, or has a dead letter or an old item. */
     public Optional<Finding> warning() {
         boolean isLate = age.filter(waited -> waited.compareTo(AGE_MAX) >= 0).isPresent();
-        return isLate || backlog.deadLetters() > 0
+        return isLate || isFull() || backlog.deadLetters() > 0
                 ? Optional.of(Finding.about(Kind.QUEUE_BACKLOG, backlog.queue(), owner, contents()))
                 : Optional.empty();
     }
@@ -38,6 +38,12 @@ public record QueueHealth(QueueBacklog backlog, Owner owner, Optional<Duration> 
     public String contents() {
         return Html.count(backlog.depth(), "item")
                 + age.map(waited -> " for up to " + Html.span(waited)).orElse("")
-                + " and " + Html.count(backlog.deadLetters(), "dead letter");
+                + " and " + Html.count(backlog.deadLetters(), "dead letter")
+                + (isFull() ? ", and is full" : "");
+    }
+
+    /** The group of an earlier release reports no capacity. */
+    private boolean isFull() {
+        return backlog.capacity() > 0 && backlog.depth() >= backlog.capacity();
     }
 }

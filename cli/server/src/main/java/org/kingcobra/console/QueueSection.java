@@ -10,7 +10,7 @@ import org.kingcobra.market.MessagingCommands.QueueBacklog;
 record QueueSection(List<QueueHealth> queues, KeyNames names) {
     private static final int SHOWN = 10;
     private static final List<String> COLUMNS =
-            List.of("Queue", "Owner", "Ready", "Claimed", "Oldest item", "Dead letters");
+            List.of("Queue", "Owner", "Ready", "Claimed", "Capacity", "Oldest item", "Dead letters");
 
     Optional<Section> section() {
         String lead = "An item stays in its queue until a worker acknowledges it."
@@ -26,6 +26,7 @@ record QueueSection(List<QueueHealth> queues, KeyNames names) {
                 names.of(backlog.owner()),
                 Html.number(backlog.ready()),
                 Html.number(backlog.claimed()),
+                backlog.capacity() == MarketLimits.QUEUE_ITEMS ? "no limit" : Html.number(backlog.capacity()),
                 queue.age().map(Html::span).orElse(backlog.depth() == 0 ? "none" : "unknown"),
                 Html.number(backlog.deadLetters()));
     }

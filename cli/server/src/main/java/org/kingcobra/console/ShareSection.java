@@ -2,18 +2,31 @@ package org.kingcobra.console;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
+import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.status.ShareForecast;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.Finding.Kind;
+import org.kingcobra.market.MarketService;
 
 /** Says when each share of the storage will be full, and what to do. The console and {@code status} use the same words. */
-public record ShareSection(List<ShareForecast> shares, boolean hasLedger) {
+public record ShareSection(List<ShareForecast> shares, boolean hasLedger, boolean isMarketLargest) {
     private static final long SECONDS_PER_DAY = 86_400;
     private static final long DAYS_MAX = 9_999;
 
     public static ShareSection of(ConsoleSnapshot snapshot) {
-        return new ShareSection(snapshot.shares(), !snapshot.health().assets().isEmpty());
+        Map<String, Usage> stores = snapshot.status()
+                .map(status -> StorageUse.of(status, List.of()).stores())
+                .orElse(Map.of());
+        ToLongFunction<String> bytes =
+                name -> Optional.ofNullable(stores.get(name)).map(Usage::bytes).orElse(0L);
+        return new ShareSection(
+                snapshot.shares(),
+                !snapshot.health().assets().isEmpty(),
+                2 * bytes.applyAsLong(MarketService.NAME) > bytes.applyAsLong(ReplicaMetrics.ALL_SERVICES));
     }
 
     /** The lines of {@code status}. */
@@ -61,7 +74,11 @@ public record ShareSection(List<ShareForecast> shares, boolean hasLedger) {
         return "A full share refuses new " + (hasLedger ? "payments and other data" : "data")
                 + ". With 'kingcobra govern set', raise storedMebibytesMax"
                 + (isOfParty ? " or the party's weight in storageWeights" : "")
-                + (hasLedger ? ", or shorten paymentRetention" : "") + ". See docs/how-to/change-a-group.md.";
+                + (hasLedger && !isMarketLargest ? ", or shorten paymentRetention" : "")
+                + (isMarketLargest
+                        ? ". The market stores most, so also drain its queues, or use market.SetRetention on its topics"
+                        : "")
+                + ". See docs/how-to/change-a-group.md.";
     }
 
     private static String outlook(ShareForecast share) {

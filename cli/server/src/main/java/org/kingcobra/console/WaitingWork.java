@@ -15,7 +15,7 @@ import org.kingcobra.console.Finding.Kind;
 import org.kingcobra.court.CourtCommands.ListWaitingCases;
 import org.kingcobra.court.CourtCommands.WaitingCases;
 import org.kingcobra.market.MessagingCommands.ListQueues;
-import org.kingcobra.market.MessagingCommands.ListSubscriptions;
+import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 
 /** Overdue work, failing handlers, cases without arbiters, work queues and subscriptions. A service gets at most one warning of each kind. */
 public record WaitingWork(
@@ -32,7 +32,7 @@ public record WaitingWork(
                 Lookups.findIn(source, new ListQueues()).orElse(List.of()).stream()
                         .map(queue -> QueueHealth.of(queue, names, now))
                         .toList(),
-                Lookups.findIn(source, new ListSubscriptions()).orElse(List.of()).stream()
+                Lookups.findIn(source, new ListTopicSubscriptions()).orElse(List.of()).stream()
                         .map(lag -> SubscriptionHealth.of(lag, names, now))
                         .toList());
     }

@@ -30,7 +30,12 @@ class ShareSectionTest {
                 new ShareForecast("acme", 80 * MIB, 100 * MIB, 7 * MIB, ShareForecast.WEEK),
                 new ShareForecast("bolt", 80 * MIB, 100 * MIB, -MIB, ShareForecast.WEEK),
                 new ShareForecast(ShareForecast.AUTHORITY, 11 * MIB, 10 * MIB, 0, Duration.ofSeconds(10)));
-        ShareSection section = new ShareSection(shares, /* hasLedger= */ true);
+        ShareSection section = new ShareSection(shares, /* hasLedger= */ true, /* isMarketLargest= */ false);
+        String ofMarket = new ShareSection(shares, /* hasLedger= */ true, /* isMarketLargest= */ true)
+                .findings()
+                .getFirst()
+                .reason();
+        assertTrue(ofMarket.contains("market.SetRetention") && !ofMarket.contains("paymentRetention"), ofMarket);
         assertEquals(
                 List.of(
                         "share acme: 80 % of 100.0 MiB, full in 20 days (grew by 7.0 MiB in 7 days)",

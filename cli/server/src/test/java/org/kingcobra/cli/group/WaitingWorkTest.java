@@ -50,8 +50,8 @@ import org.kingcobra.market.MarketCommands.Enqueue;
 import org.kingcobra.market.MarketCommands.PublishMessage;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
-import org.kingcobra.market.MessagingCommands.DeleteSubscription;
-import org.kingcobra.market.MessagingCommands.OpenSubscription;
+import org.kingcobra.market.MessagingCommands.DeleteTopicSubscription;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 import org.kingcobra.market.MessagingCommands.SetRetention;
 
 /** Real backlogs, failures and waiting cases, as {@code status} and the console show them. */
@@ -253,7 +253,7 @@ class WaitingWorkTest {
         String name = "orders/billing of " + alice.id().abbreviated();
         alice.call(new CreateTopic("orders"));
         alice.call(new SetRetention("orders", Duration.ofMinutes(16)));
-        alice.call(new OpenSubscription("orders", "billing"));
+        alice.call(new OpenTopicSubscription("orders", "billing"));
         assertEquals(List.of(), status());
         alice.call(new PublishMessage("orders", ByteString.EMPTY));
         group.advance(MINUTE.multipliedBy(8));
@@ -267,7 +267,17 @@ class WaitingWorkTest {
         assertShown("subscription_lag", name, "1 unread message, of which the first expires in 8 min");
         group.advance(MINUTE.multipliedBy(8));
         assertShown("subscription_lag", name, "0 unread messages, and 1 lost message");
-        alice.call(new DeleteSubscription("orders", "billing", Optional.empty()));
+        alice.call(new DeleteTopicSubscription("orders", "billing", Optional.empty()));
         assertEquals(List.of(), status());
+    }
+
+    @Test
+    void aFullQueueGetsAWarningThatNamesTheCommand() {
+        alice.call(new CreateQueue("jobs", 1));
+        alice.call(new Enqueue("jobs", ByteString.EMPTY));
+        group.advance(MINUTE);
+        assertShown("queue_backlog", "jobs", "1 item for up to 60 s and 0 dead letters, and is full");
+        String page = ConsolePage.html(ConsoleSnapshot.read(alice, Map.of(), now()), List.of());
+        assertTrue(page.contains("<td data-label='Capacity'>1</td>") && page.contains("market.ConfigureQueue"));
     }
 }

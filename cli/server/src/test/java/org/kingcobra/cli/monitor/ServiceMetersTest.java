@@ -48,7 +48,7 @@ import org.kingcobra.market.MarketCommands.Enqueue;
 import org.kingcobra.market.MarketCommands.PublishMessage;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
-import org.kingcobra.market.MessagingCommands.OpenSubscription;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 import org.kingcobra.market.MessagingCommands.QueueBacklog;
 
 /** Real detections of a harness, as a replica's metrics report them. */
@@ -127,8 +127,8 @@ class ServiceMetersTest {
     void aSubscriptionReportsItsLagUnlessItsClientIsUnknown() {
         Client alice = town.client("alice");
         alice.call(new CreateTopic("orders"));
-        alice.call(new OpenSubscription("orders", "billing"));
-        town.client("mallory").call(new OpenSubscription("orders", "spam"));
+        alice.call(new OpenTopicSubscription("orders", "billing"));
+        town.client("mallory").call(new OpenTopicSubscription("orders", "spam"));
         alice.call(new PublishMessage("orders", ByteString.EMPTY));
 
         assertLinesMatch(

@@ -84,8 +84,9 @@ public enum CoreReason implements Reason {
             "this client has reached the {0} bytes that its allowance gives it in this service: remove"
                     + " entries, or ask its party to raise the allowance with kingcobra govern allowance"),
     SHARE_FULL(
-            "the party {0} has reached its storage share of {1} bytes: it can remove entries, and the parties together can"
-                    + " change storedMebibytesMax, storageWeights or a retention such as paymentRetention with kingcobra govern set"),
+            "the party {0} has reached its storage share of {1} bytes, and kingcobra status shows which service stores most:"
+                    + " the party can remove entries, and the parties together can change storedMebibytesMax, storageWeights or that"
+                    + " service's retention with kingcobra govern set"),
     SHARE_IN_SERVICE_FULL(
             "the party {0} has reached its share of {1} bytes in this service: it can remove entries, and the"
                     + " parties together can raise the service's capacity, or change storageWeights with kingcobra govern set"),
@@ -102,7 +103,8 @@ public enum CoreReason implements Reason {
     SERVICE_CAPACITY_REACHED(
             "the service's storage is full: remove entries, or raise the service's capacity in a new version"),
     GROUP_CAPACITY_REACHED(
-            "the group's storage is full: remove entries, shorten a retention such as paymentRetention, or give the"
+            "the group's storage is full, and kingcobra status shows which service stores most: remove its entries,"
+                    + " shorten its retention, or give the"
                     + " replicas a larger heap and raise storedMebibytesMax with kingcobra govern set or ReplicaGroup.changeSetting"),
     NET_EVENT("event {0}.{1}"),
     PARTY_HAS_NOT_LEFT("expected a party that has left the group"),
