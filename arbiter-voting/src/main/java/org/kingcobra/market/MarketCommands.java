@@ -428,7 +428,7 @@ public final class MarketCommands {
     public record PublishMessage(String topic, ByteString body, String type) implements Command<Long> {
         /** Checks the values against the {@link MarketLimits}. */
         public PublishMessage {
-            MarketArguments.name("topic", topic);
+            MarketArguments.destination("topic", topic);
             MessagingCommands.checkBody(body);
             MarketArguments.messageType(type);
         }
@@ -453,7 +453,7 @@ public final class MarketCommands {
     public record Subscribe(String topic) implements Command<Long> {
         /** Checks the values against the {@link MarketLimits}. */
         public Subscribe {
-            MarketArguments.name("topic", topic);
+            MarketArguments.destination("topic", topic);
         }
     }
 
@@ -465,7 +465,7 @@ public final class MarketCommands {
     public record Unsubscribe(String topic) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public Unsubscribe {
-            MarketArguments.name("topic", topic);
+            MarketArguments.destination("topic", topic);
         }
     }
 
@@ -576,7 +576,7 @@ public final class MarketCommands {
     public record Enqueue(String queue, ByteString body) implements Command<EnqueuedItem> {
         /** Checks the values against the {@link MarketLimits}. */
         public Enqueue {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
             MessagingCommands.checkBody(body);
         }
     }
@@ -598,7 +598,7 @@ public final class MarketCommands {
     public record ClaimItem(String queue, long leaseMicros) implements Command<ClaimedItem> {
         /** Checks the values against the {@link MarketLimits}. */
         public ClaimItem {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
             MarketArguments.lease(leaseMicros);
         }
     }
@@ -620,7 +620,7 @@ public final class MarketCommands {
     public record Acknowledge(String queue, long number) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public Acknowledge {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
             MarketArguments.number("item", number);
         }
     }

@@ -36,6 +36,12 @@ enum MarketReason implements Reason {
     CAPACITY_REACHED(
             "the queue holds its capacity of {0} items: start its workers, or raise capacityItems with ConfigureQueue"),
 
+    OWNED_BY_SERVICE("the service {1} owns {0}, and decides this itself: send a command of that service"),
+    NOT_ADMITTED("the rule of the service does not admit this client to {0}: use another key"),
+    CONSUMER_RECORDS_DIFFER("this program's {0} differs from that of the service's {1}: use the service's records"),
+
+    ANSWER_IS_WRAPPED("an answer must not hold a further command: send that command as the answer"),
+
     MAY_NOT_TRADE("client {0} may not trade"),
     TYPE_TERMS_DIFFER("the type's terms differ from those of the order: look it up again"),
     SIZE_LIMITS_DIFFER(

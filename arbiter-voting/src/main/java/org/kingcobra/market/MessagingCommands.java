@@ -14,6 +14,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Omittable;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.market.MarketCommands.QueueItem;
 
@@ -27,7 +28,10 @@ import org.kingcobra.market.MarketCommands.QueueItem;
 public final class MessagingCommands {
     private MessagingCommands() {}
 
-    /** A right to a queue or a topic. The owner and the staff of its party have all rights. In an open group, everybody has. */
+    /**
+     * A right to a queue or a topic. The owner and the staff of its party have all rights. In an open group, everybody has.
+     * If a service has created the queue or topic, only that service can add to it.
+     */
     public enum Right {
         /** Adds items to a queue. */
         ENQUEUE,
@@ -69,7 +73,7 @@ public final class MessagingCommands {
     public record GrantRight(String name, Right right, Grantee grantee) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public GrantRight {
-            MarketArguments.name("queue or topic", name);
+            MarketArguments.destination("queue or topic", name);
         }
     }
 
@@ -83,7 +87,7 @@ public final class MessagingCommands {
     public record RevokeRight(String name, Right right, Grantee grantee) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public RevokeRight {
-            MarketArguments.name("queue or topic", name);
+            MarketArguments.destination("queue or topic", name);
         }
     }
 
@@ -99,7 +103,7 @@ public final class MessagingCommands {
     public record TrustOwner(String name, Right right, Optional<ClientId> owner) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public TrustOwner {
-            MarketArguments.name("queue or topic", name);
+            MarketArguments.destination("queue or topic", name);
         }
     }
 
@@ -113,7 +117,7 @@ public final class MessagingCommands {
     public record ListGrantees(String name, Right right, Optional<Grantee> after) implements Query<List<Grantee>> {
         /** Checks the values against the {@link MarketLimits}. */
         public ListGrantees {
-            MarketArguments.name("queue or topic", name);
+            MarketArguments.destination("queue or topic", name);
         }
     }
 
@@ -128,7 +132,7 @@ public final class MessagingCommands {
             implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public ConfigureQueue {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
             capacityItems.ifPresent(items -> MarketArguments.count("items", items, MarketLimits.QUEUE_ITEMS));
             deliveriesMax.ifPresent(most -> MarketArguments.count("deliveries", most, Integer.MAX_VALUE));
         }
@@ -152,7 +156,7 @@ public final class MessagingCommands {
             implements Command<ClaimedItems> {
         /** Checks the values against the {@link MarketLimits}. */
         public ClaimItems {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
             MarketArguments.count("items", most, MarketLimits.BATCH_ITEMS);
             MarketArguments.lease(TimeUnit.MICROSECONDS.convert(lease));
         }
@@ -330,6 +334,67 @@ public final class MessagingCommands {
     }
 
     /**
+     * Acknowledges an item and runs another command of the client, both or neither. So only one answer to an item takes effect. It
+     * answers with false, and does neither, if the client no longer holds that delivery. A refusal of the other command refuses this one.
+     *
+     * @param queue the queue's name
+     * @param number the number of the item
+     * @param token the {@linkplain ClaimedItems#token token} of its delivery
+     * @param command the {@linkplain RecordCodec#name name} of the other command, which must not hold a further one
+     * @param body its encoded record, of at most {@link MarketLimits#MESSAGE_BYTES} bytes
+     * @param hashes the hashes of its type, or empty to skip that check
+     */
+    public record AnswerQueueItem(
+            String queue, long number, long token, String command, ByteString body, ByteString hashes)
+            implements Command<Boolean> {
+        /** Checks the values against the {@link MarketLimits}. */
+        public AnswerQueueItem {
+            MarketArguments.destination("queue", queue);
+            checkBody(body);
+        }
+
+        /**
+         * Encodes an answer.
+         *
+         * @param queue the queue's name
+         * @param number the number of the item
+         * @param token the token of its delivery
+         * @param answer the other command
+         * @return the command to send
+         */
+        public static AnswerQueueItem of(String queue, long number, long token, Command<?> answer) {
+            RecordCodec<Object> codec = RecordCodec.ofValue(answer);
+            return new AnswerQueueItem(queue, number, token, codec.name(), codec.encode(answer), codec.hashes());
+        }
+    }
+
+    /**
+     * Asks the services to admit the client to their {@link Jobs} or {@link ServiceTopic} of a type. {@link ListJoinedNames} then tells
+     * which have done so.
+     *
+     * @param type the {@linkplain RecordCodec#name name} of the type of the jobs or messages
+     * @param right {@link Right#CLAIM} for jobs, or {@link Right#SUBSCRIBE} for messages
+     * @param hashes the hashes of the client's type, or empty to skip that check
+     */
+    public record JoinAsConsumer(String type, Right right, ByteString hashes) implements Command<Done> {
+        /** Checks the right. */
+        public JoinAsConsumer {
+            checkArgument(
+                    right == Right.CLAIM || right == Right.SUBSCRIBE,
+                    "expected the right CLAIM or SUBSCRIBE, got %s",
+                    right);
+        }
+    }
+
+    /**
+     * Asks for the names of the queues or topics to which {@link JoinAsConsumer} has admitted the client.
+     *
+     * @param type the {@linkplain RecordCodec#name name} of the type of the jobs or messages
+     * @param right {@link Right#CLAIM} for jobs, or {@link Right#SUBSCRIBE} for messages
+     */
+    public record ListJoinedNames(String type, Right right) implements Query<List<String>> {}
+
+    /**
      * Fetches the next dead letters like {@link ListDeadLetters}, each with its last error.
      *
      * @param queue the queue's name
@@ -338,7 +403,7 @@ public final class MessagingCommands {
     public record FetchDeadLetters(String queue, long afterNumber) implements Command<List<DeadLetter>> {
         /** Checks the values against the {@link MarketLimits}. */
         public FetchDeadLetters {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
         }
     }
 
@@ -360,7 +425,7 @@ public final class MessagingCommands {
     public record ListDeadLetters(String queue, long afterNumber) implements Query<List<QueueItem>> {
         /** Checks the values against the {@link MarketLimits}. */
         public ListDeadLetters {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
         }
     }
 
@@ -398,7 +463,7 @@ public final class MessagingCommands {
     public record LookUpQueue(String queue) implements Query<QueueBacklog> {
         /** Checks the values against the {@link MarketLimits}. */
         public LookUpQueue {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
         }
     }
 
@@ -476,7 +541,7 @@ public final class MessagingCommands {
             @Since(3) @Omittable boolean isConfirmed) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public SetRetention {
-            MarketArguments.name("topic", topic);
+            MarketArguments.destination("topic", topic);
             checkArgument(
                     retention.toSeconds() >= 1 && retention.compareTo(MarketLimits.RETENTION_MAX) <= 0,
                     "expected a retention from a second to %s days, got %s",
@@ -616,7 +681,7 @@ public final class MessagingCommands {
             Duration retention) {}
 
     private static List<Long> batch(String queue, List<Long> numbers) {
-        MarketArguments.name("queue", queue);
+        MarketArguments.destination("queue", queue);
         MarketArguments.count("items", numbers.size(), MarketLimits.BATCH_ITEMS);
         return List.copyOf(numbers);
     }

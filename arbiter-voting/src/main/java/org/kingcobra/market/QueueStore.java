@@ -4,6 +4,7 @@ import com.google.common.collect.Iterators;
 import com.google.common.math.IntMath;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ClaimedItems;
@@ -134,6 +136,8 @@ final class QueueStore {
 
     private record QueueCleanup(long queue, long fromNumber) {}
 
+    private record DeadLetterNotice(String queue, long number) {}
+
     private final Definition service;
     private final Rights rights;
     private final MessageRoom room;
@@ -157,12 +161,34 @@ final class QueueStore {
         suspectItems = market.since(3).map("suspect-items", ItemKey.class, Delivery.class);
         deadItems = service.map("dead-items", ItemKey.class, Delivery.class);
         service.timer(QueueCleanup.class, this::clean);
+        market.since(3).timer(DeadLetterNotice.class, this::tellOwner);
+    }
+
+    /** A listener in the worker's command could spend its coins, or undo its command, so a timer tells the service. */
+    private void tellOwner(DeadLetterNotice notice, Invocation call) {
+        Destination destination = Destination.queue(notice.queue);
+        OpenQueue queue = open(notice.queue).orElseThrow();
+        deadItems
+                .get(queue.key(notice.number))
+                .ifPresent(letter -> call.advanced()
+                        .deliver(
+                                destination.declarer().orElseThrow(),
+                                new Jobs.JobFailed(destination.ownName(), queue.letterOf(letter))));
+    }
+
+    /** All declared queues are listed under one account. */
+    private ClientId listedUnder(String name, ClientId owner) {
+        return Destination.isDeclared(name) ? Money.account(MarketService.TAG) : service.accountOf(owner);
     }
 
     /** Adds an empty queue. The current client pays for it. */
     OpenQueue create(String name, ClientId owner, int capacity, long firstNumber, Invocation call) {
-        QueueRank rank =
-                new QueueRank(service.accountOf(owner), !isOfStaff(owner), /* hasNoDeadLetter= */ true, NO_ITEM, name);
+        QueueRank rank = new QueueRank(
+                listedUnder(name, owner),
+                !Destination.isDeclared(name) && !isOfStaff(owner),
+                /* hasNoDeadLetter= */ true,
+                NO_ITEM,
+                name);
         QueueRules rules = new QueueRules(capacity, MarketLimits.DEFAULT_DELIVERIES);
         QueueState state = new QueueState(
                 call.nextId(), owner, rules, firstNumber, firstNumber, new ItemCounts(0, 0, 0, 0, 0), rank);
@@ -179,11 +205,12 @@ final class QueueStore {
         return states.get(name).map(OpenQueue::new);
     }
 
-    /** The queues that most need attention, of the reader's party or of the whole group. The caller must check the reader's rights. */
+    /** The queues that most need attention, of the services and the reader's party, or of the whole group. The caller must check the reader's rights. */
     Stream<QueueBacklog> backlogs(Requester reader) {
-        boolean seesAllParties = reader.party().isEmpty();
-        return ranks.withPrefix(seesAllParties ? ClientId.AUTHORITY : service.accountOf(reader.client()))
-                .keys()
+        Stream<ClientId> accounts = reader.party().isEmpty()
+                ? Stream.of(ClientId.AUTHORITY)
+                : Stream.of(Money.account(MarketService.TAG), service.accountOf(reader.client()));
+        return accounts.flatMap(account -> ranks.withPrefix(account).keys().limit(MarketLimits.LISTED_QUEUES))
                 .limit(MarketLimits.LISTED_QUEUES)
                 .map(rank -> open(rank.name).orElseThrow().backlog());
     }
@@ -407,8 +434,16 @@ final class QueueStore {
         /** Ends a delivery without success. The item is ready again, or becomes a dead letter. */
         void fail(Delivery delivery, Invocation call) {
             if (isLast(delivery)) {
-                MarketService.onAccountOf(
-                        delivery.publisher, call, () -> deadItems.put(key(delivery.number), delivery));
+                MarketService.onAccountOf(delivery.publisher, call, () -> {
+                    deadItems.put(key(delivery.number), delivery);
+                    Destination.queue(name())
+                            .declarer()
+                            .ifPresent(owner -> call.advanced()
+                                    .withoutClient()
+                                    .advanced()
+                                    .inQueueOf(owner)
+                                    .afterRunningTime(Duration.ZERO, new DeadLetterNotice(name(), delivery.number)));
+                });
                 oldestMicros = Optional.empty();
                 dead++;
             } else {
@@ -492,7 +527,7 @@ final class QueueStore {
         /** Writes the queue's record, for which its owner pays. It wakes the workers if one of them had nothing to claim. */
         void save(Invocation call) {
             QueueRank rank = new QueueRank(
-                    service.accountOf(before.owner),
+                    listedUnder(name(), before.owner),
                     before.rank.isOfCustomer,
                     dead == 0,
                     oldestMicros.orElseGet(this::findOldestMicros),

@@ -23,6 +23,8 @@ import org.kingcobra.market.MessagingCommands.TrustOwner;
  *
  * <p>A deleted name stays with its owner. Otherwise another client could create it again, receive what the former senders still send,
  * and read the events that the market has retained under that name.
+ *
+ * <p>A service that has created or declared a queue or topic has all rights to it, and nobody else can add to it.
  */
 final class Rights {
     /**
@@ -43,12 +45,14 @@ final class Rights {
     private final ServiceMap<Destination, FormerName> formerNames;
     private final ServiceMap<GrantKey, Done> grants;
     private final ServiceMap<TrustKey, ClientId> trustedOwners;
+    private final ServiceMap<Destination, String> creatingServices;
 
     Rights(Definition service) {
         this.service = service.since(2);
         formerNames = this.service.map("former-names", Destination.class, FormerName.class);
         grants = this.service.map("grants", GrantKey.class, Done.class);
         trustedOwners = service.since(3).map("trusted-owners", TrustKey.class, ClientId.class);
+        creatingServices = service.since(3).map("creating-services", Destination.class, String.class);
         service.since(3).action(TrustOwner.class, this::trust);
         this.service.timer(GrantCleanup.class, this::removeGrants);
     }
@@ -56,12 +60,17 @@ final class Rights {
     /** @param owners finds the owner of a queue or topic, or refuses because it does not exist */
     void declareRequests(Function<Destination, ClientId> owners) {
         service.action(GrantRight.class, (grant, call) -> {
-            requireManager(owners.apply(Destination.of(grant.name(), grant.right())), call);
+            Destination destination = Destination.of(grant.name(), grant.right());
+            requireManager(destination, owners.apply(destination), call);
+            if (isAdding(grant.right()) || Destination.isDeclared(grant.name())) {
+                refuseIfOfService(destination, MarketStatus.NOT_THE_OWNER);
+            }
             call.require(isKnown(grant.grantee(), call), MarketStatus.GRANTEE_UNKNOWN);
             grants.put(key(grant.name(), grant.right(), grant.grantee()), Done.DONE);
         });
         service.action(RevokeRight.class, (revoke, call) -> {
-            requireManager(owners.apply(Destination.of(revoke.name(), revoke.right())), call);
+            Destination destination = Destination.of(revoke.name(), revoke.right());
+            requireManager(destination, owners.apply(destination), call);
             call.require(
                     grants.remove(key(revoke.name(), revoke.right(), revoke.grantee()))
                             .isPresent(),
@@ -69,7 +78,7 @@ final class Rights {
         });
         service.query(ListGrantees.class, (query, reader) -> {
             Destination destination = Destination.of(query.name(), query.right());
-            requireInsider(owners.apply(destination), reader);
+            requireInsider(destination, owners.apply(destination), reader);
             MapRange<GrantKey, Done> all = grants.withPrefix(destination, deletions(destination), query.right());
             return query.after()
                     .map(last -> all.after(key(query.name(), query.right(), last)))
@@ -103,9 +112,27 @@ final class Rights {
         return formerNames.get(destination).map(FormerName::deletions).orElse(0L);
     }
 
-    /** Refuses unless the client is the owner, or the key of its party. */
-    static void requireManager(ClientId owner, Invocation call) {
-        call.require(call.mayView(owner), MarketStatus.NOT_THE_OWNER);
+    private Optional<String> serviceOf(Destination destination) {
+        return destination.declarer().or(() -> creatingServices.get(destination));
+    }
+
+    private boolean isOwningService(Destination destination, Requester reader) {
+        return reader.callerName().isPresent() && reader.callerName().equals(serviceOf(destination));
+    }
+
+    private void refuseIfOfService(Destination destination, MarketStatus status) {
+        serviceOf(destination).ifPresent(owner -> {
+            throw new RefusedException(status, MarketReason.OWNED_BY_SERVICE.with(destination.name(), owner));
+        });
+    }
+
+    private static boolean isAdding(Right right) {
+        return right == Right.ENQUEUE || right == Right.PUBLISH;
+    }
+
+    /** Refuses unless the client is the owner or the key of its party, or the owning service calls. */
+    void requireManager(Destination destination, ClientId owner, Invocation call) {
+        call.require(call.mayView(owner) || isOwningService(destination, call), MarketStatus.NOT_THE_OWNER);
     }
 
     /** Whether a client is the owner, or belongs to the staff of its party. */
@@ -122,11 +149,32 @@ final class Rights {
         return grants.contains(key(name, right, new Grantee.OneClient(client)));
     }
 
-    static void requireInsider(ClientId owner, Requester reader) {
-        RefusedException.unless(isInsider(owner, reader), MarketStatus.NOT_THE_OWNER);
+    void setGranted(Right right, String name, ClientId client, boolean isGranted) {
+        GrantKey key = key(name, right, new Grantee.OneClient(client));
+        if (isGranted) {
+            grants.put(key, Done.DONE);
+        } else {
+            grants.remove(key);
+        }
+    }
+
+    /** A declared queue or topic has no staff, because its service chooses the readers. */
+    boolean isInsider(Destination destination, ClientId owner, Requester reader) {
+        return (Destination.isDeclared(destination.name()) ? reader.mayView(owner) : isInsider(owner, reader))
+                || isOwningService(destination, reader);
+    }
+
+    void requireInsider(Destination destination, ClientId owner, Requester reader) {
+        RefusedException.unless(isInsider(destination, owner, reader), MarketStatus.NOT_THE_OWNER);
     }
 
     boolean has(Right right, String name, ClientId owner, Requester reader) {
+        Optional<String> owningService = serviceOf(Destination.of(name, right));
+        if (owningService.isPresent() && (isAdding(right) || owningService.equals(reader.callerName()))) {
+            return owningService.equals(reader.callerName());
+        } else if (Destination.isDeclared(name)) {
+            return isGranted(right, name, reader.client());
+        }
         return reader.isInOpenGroup()
                 || isInsider(owner, reader)
                 || isGranted(right, name, reader.client())
@@ -139,6 +187,9 @@ final class Rights {
 
     void require(Right right, String name, ClientId owner, Requester reader) {
         if (!has(right, name, owner, reader)) {
+            if (isAdding(right) || Destination.isDeclared(name)) {
+                refuseIfOfService(Destination.of(name, right), MarketStatus.RIGHT_NOT_GRANTED);
+            }
             throw new RefusedException(MarketStatus.RIGHT_NOT_GRANTED, MarketReason.RIGHT_MISSING.with(right, name));
         }
     }
@@ -146,6 +197,12 @@ final class Rights {
     /** Checks the right of a command. A customer's grant does not show that the staff means to deal with that customer. */
     void requireUse(Right right, String name, ClientId owner, Invocation call) {
         require(right, name, owner, call);
+        Destination destination = Destination.of(name, right);
+        destination
+                .declarer()
+                .filter(_ -> !isOwningService(destination, call))
+                .ifPresent(declarer -> call.advanced()
+                        .deliver(declarer, new ConsumerCheck.Use(destination.ownName()).eventFor(right)));
         if (isCustomersAgainstStaff(owner, call)
                 && !trustedOwners
                         .get(new TrustKey(service.accountOf(call.client()), name, right))
@@ -184,14 +241,21 @@ final class Rights {
         Optional<ClientId> holder = owner.or(() -> former.map(FormerName::owner));
         call.require(
                 call.isInOpenGroup()
+                        || isOwningService(destination, call)
                         || holder.filter(last -> !isInsider(last, call)).isEmpty(),
                 MarketStatus.NAME_TAKEN);
         return former.map(FormerName::nextNumber).orElse(1L);
     }
 
+    /** Records the service that has created a queue or topic, if one has. */
+    void created(Destination destination, Invocation call) {
+        call.callerName().ifPresent(name -> creatingServices.put(destination, name));
+    }
+
     /** Ends the grants of a deleted queue or topic, and reserves its name and its numbers unless it was never used. */
     void retire(Destination destination, ClientId owner, long nextNumber, Invocation call) {
         long deletions = deletions(destination);
+        creatingServices.remove(destination);
         if (nextNumber > 1 || !grants.withPrefix(destination, deletions).isEmpty()) {
             MarketService.onAccountOf(owner, call, () -> {
                 formerNames.put(destination, new FormerName(owner, nextNumber, deletions + 1));

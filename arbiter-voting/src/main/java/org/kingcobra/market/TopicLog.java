@@ -13,7 +13,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
@@ -77,13 +76,13 @@ final class TopicLog {
 
     private final Definition service;
     private final MessageRoom room;
-    private final LeasedMap<String, Topic> topics;
+    private final TopicTable topics;
     private final ServiceMap<NamedPosition, TopicMessage> messages;
     private final ServiceIndex<String, NamedPosition, TopicMessage> messagesByType;
     /** The end times of the periods before the newest, by the number that follows their last message. */
     private final ServiceMap<NamedPosition, Long> periodEnds;
 
-    TopicLog(Definition service, LeasedMap<String, Topic> topics, MessageRoom room) {
+    TopicLog(Definition service, TopicTable topics, MessageRoom room) {
         this.room = room;
         this.service = service;
         this.topics = topics;

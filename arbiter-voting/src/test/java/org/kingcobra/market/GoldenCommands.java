@@ -19,6 +19,9 @@ import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.market.DeclaredDestinations.AdmitConsumer;
+import org.kingcobra.market.DeclaredDestinations.DeclareDestination;
+import org.kingcobra.market.DeclaredDestinations.EnqueueLater;
 import org.kingcobra.market.MarketCommands.Acknowledge;
 import org.kingcobra.market.MarketCommands.ClaimItem;
 import org.kingcobra.market.MarketCommands.CreateQueue;
@@ -43,6 +46,7 @@ import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketCommands.Unsubscribe;
 import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MessagingCommands.AnswerQueueItem;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
 import org.kingcobra.market.MessagingCommands.DeleteTopicSubscription;
@@ -52,8 +56,10 @@ import org.kingcobra.market.MessagingCommands.FetchDeadLetters;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
 import org.kingcobra.market.MessagingCommands.GrantRight;
 import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.JoinAsConsumer;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.market.MessagingCommands.ListJoinedNames;
 import org.kingcobra.market.MessagingCommands.ListQueues;
 import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
@@ -177,6 +183,12 @@ final class GoldenCommands {
                 .put("delete-subscription", new DeleteTopicSubscription("news", "billing", Optional.of(SELLER)))
                 .put("subscriptions", new ListTopicSubscriptions())
                 .put("trust-owner", new TrustOwner("work", Right.ENQUEUE, Optional.of(SELLER)))
+                .put("answer-queue-item", AnswerQueueItem.of("desk:work", 4, 9, new DeleteQueue("work")))
+                .put("join-as-consumer", new JoinAsConsumer("PriceJob", Right.CLAIM, ByteString.EMPTY))
+                .put("joined-names", new ListJoinedNames("PriceJob", Right.CLAIM))
+                .put("declare-destination", new DeclareDestination(Right.CLAIM, "work"))
+                .put("admit-consumer", new AdmitConsumer(Right.CLAIM, "work", "PriceJob", /* isAdmitted= */ true))
+                .put("enqueue-later", new EnqueueLater("desk:work", ByteString.EMPTY, minute))
                 .buildOrThrow()
                 .forEach((name, request) -> commands.put(name, NamedRequest.payloadOf(request)));
     }

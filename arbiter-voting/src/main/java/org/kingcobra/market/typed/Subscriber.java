@@ -11,9 +11,11 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.market.MarketEvents.TopicMessage;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
 import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
+import org.kingcobra.market.MessagingCommands.Right;
 
 /**
  * Passes the messages of a topic to a handler in their order, and goes on where its subscription has stopped before.
@@ -49,9 +51,29 @@ public final class Subscriber implements AutoCloseable {
          * them only if this returns. By default it throws, so the subscriber logs the loss and stays before it.
          */
         default void onLost(String topic, long fromNumber, long nextNumber) {
-            throw new IllegalStateException("the topic " + topic + " no longer has the unread messages " + fromNumber
-                    + " to " + (nextNumber - 1) + ": override Handler.onLost to continue without them");
+            throw lost(topic, fromNumber, nextNumber);
         }
+    }
+
+    /**
+     * The work for one message of a {@link org.kingcobra.market.ServiceTopic}.
+     *
+     * @param <M> the type of the messages
+     */
+    @FunctionalInterface
+    public interface MessageHandler<M> {
+        /** Handles a message like {@link Handler#handle}. */
+        void handle(M message) throws Exception;
+
+        /** Learns of lost messages like {@link Handler#onLost}. */
+        default void onLost(String topic, long fromNumber, long nextNumber) {
+            throw lost(topic, fromNumber, nextNumber);
+        }
+    }
+
+    private static IllegalStateException lost(String topic, long fromNumber, long nextNumber) {
+        return new IllegalStateException("the topic " + topic + " no longer has the unread messages " + fromNumber
+                + " to " + (nextNumber - 1) + ": override the handler's onLost to continue without them");
     }
 
     private final Client client;
@@ -61,6 +83,27 @@ public final class Subscriber implements AutoCloseable {
 
     private Subscriber(Client client) {
         this.client = client;
+    }
+
+    /**
+     * Starts a subscriber of the topic that a service has declared with this type, like {@link #start(Client, String, String, Handler)}.
+     *
+     * @throws RefusedException if no service has such a topic for this client, or the service's type differs
+     * @throws IllegalStateException if several topics of that type admit this client
+     */
+    public static <M> Subscriber start(Client client, Class<M> type, String name, MessageHandler<M> handler) {
+        RecordCodec<M> codec = RecordCodec.of(type);
+        return start(client, ServiceRecords.join(client, Right.SUBSCRIBE, type), name, new Handler() {
+            @Override
+            public void handle(TopicMessage message) throws Exception {
+                handler.handle(codec.decodeAnswer(message.body()));
+            }
+
+            @Override
+            public void onLost(String topic, long fromNumber, long nextNumber) {
+                handler.onLost(topic, fromNumber, nextNumber);
+            }
+        });
     }
 
     /** Starts the subscriber of the client's subscription without a name, like {@link #start(Client, String, String, Handler)}. */

@@ -4,13 +4,19 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import org.kingcobra.market.MessagingCommands.Right;
 
 /**
  * Handles the items of a work queue on its own threads, until it is closed.
@@ -26,6 +32,7 @@ import org.kingcobra.market.MessagingCommands.GiveBackItems;
  * slows down, and the items keep their deliveries. This class is thread-safe.
  */
 public final class Worker implements AutoCloseable {
+    private static final int DEFAULT_HANDLERS = 8;
     /** The work for one item. */
     @FunctionalInterface
     public interface Handler {
@@ -35,6 +42,24 @@ public final class Worker implements AutoCloseable {
          * @throws Exception to fail this delivery. The item comes again after one of the {@link Options#retryDelays}
          */
         void handle(QueueItem item) throws Exception;
+    }
+
+    /**
+     * The work for one of a service's {@link org.kingcobra.market.Jobs}.
+     *
+     * @param <J> the type of the jobs
+     */
+    @FunctionalInterface
+    public interface JobHandler<J> {
+        /**
+         * Handles a job, and may block.
+         *
+         * @return the command that takes effect together with the job's acknowledgment, or null for none. If the group refuses it, this
+         *     delivery has failed
+         * @throws Exception as {@link Handler#handle} does
+         */
+        @Nullable
+        Command<?> handle(J job) throws Exception;
     }
 
     /**
@@ -109,8 +134,29 @@ public final class Worker implements AutoCloseable {
     private final ConsumerThreads threads = new ConsumerThreads("kingcobra-worker");
     private final WorkerLoop loop;
 
-    private Worker(Client client, String queue, Options options, Handler handler) {
-        loop = new WorkerLoop(client, queue, options, handler, threads);
+    private Worker(Function<Executor, WorkerLoop> loops) {
+        loop = loops.apply(threads);
+        loop.start();
+        threads.drive(loop);
+    }
+
+    /** Starts a worker with eight handlers, like {@link #start(Client, Class, Options, JobHandler)}. */
+    public static <J> Worker start(Client client, Class<J> type, JobHandler<J> handler) {
+        return start(client, type, new Options(DEFAULT_HANDLERS), handler);
+    }
+
+    /**
+     * Starts a worker for the jobs that a service has declared with this type.
+     *
+     * @throws RefusedException if no service has such jobs for this client, or the service's type differs
+     * @throws IllegalStateException if several queues of that type admit this client
+     * @throws org.kingcobra.bft.ClientException if the group does not answer
+     */
+    public static <J> Worker start(Client client, Class<J> type, Options options, JobHandler<J> handler) {
+        String queue = ServiceRecords.join(client, Right.CLAIM, type);
+        RecordCodec<J> codec = RecordCodec.of(type);
+        return new Worker(threads -> new WorkerLoop(
+                client, queue, options, threads, item -> handler.handle(codec.decodeAnswer(item.body()))));
     }
 
     /** Starts a worker that runs this many handlers at once. It throws like {@link #start(Client, String, Options, Handler)}. */
@@ -127,10 +173,7 @@ public final class Worker implements AutoCloseable {
     public static Worker start(Client client, String queue, Options options, Handler handler) {
         // This changes nothing, because no item has the number 0. It makes a wrong name or a missing right fail here.
         var _ = client.call(new GiveBackItems(queue, List.of(0L)));
-        Worker worker = new Worker(client, queue, options, handler);
-        worker.loop.start();
-        worker.threads.drive(worker.loop);
-        return worker;
+        return new Worker(threads -> new WorkerLoop(client, queue, options, handler, threads));
     }
 
     /**

@@ -17,10 +17,12 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MarketEvents.ItemsReady;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MessagingCommands.AnswerQueueItem;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ClaimedItems;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
@@ -59,6 +61,9 @@ public final class WorkerLoop extends ConsumerLoop {
         long interruptTick;
 
         boolean isAborted;
+        /** The handler sets it before it ends. */
+        @Nullable
+        AnswerQueueItem answer;
 
         Held(QueueItem item, long token) {
             this.item = item;
@@ -68,13 +73,14 @@ public final class WorkerLoop extends ConsumerLoop {
 
     private final String queue;
     private final Worker.Options options;
-    private final Worker.Handler handler;
+    private final Worker.JobHandler<QueueItem> handler;
     private final Executor handlers;
     private final FailureStreak streak = new FailureStreak();
 
     private final ArrayDeque<Held> waiting = new ArrayDeque<>();
     private final Set<Held> running = new LinkedHashSet<>();
     private final ArrayDeque<Held> finished = new ArrayDeque<>();
+    private final Set<Held> answering = new LinkedHashSet<>();
     /** The results that have not reached the group. Their tokens make it safe to send them again. */
     private final List<Runnable> unsent = new ArrayList<>();
 
@@ -90,7 +96,21 @@ public final class WorkerLoop extends ConsumerLoop {
 
     /** @param handlers runs each task at once */
     public WorkerLoop(Client client, String queue, Worker.Options options, Worker.Handler handler, Executor handlers) {
+        this(client, queue, options, handlers, item -> {
+            handler.handle(item);
+            return null;
+        });
+    }
+
+    /** Creates a loop whose handler answers each item with a command. */
+    public WorkerLoop(
+            Client client,
+            String queue,
+            Worker.Options options,
+            Executor handlers,
+            Worker.JobHandler<QueueItem> handler) {
         super(client, Worker.class, "The worker of the queue " + queue);
+
         this.queue = queue;
         this.options = options;
         this.handler = handler;
@@ -173,18 +193,58 @@ public final class WorkerLoop extends ConsumerLoop {
     }
 
     private void handle(Held held) {
-        Optional<Throwable> failure = held.run.call(() -> handler.handle(held.item));
+        Optional<Throwable> failure = held.run.call(() -> {
+            Command<?> answer = handler.handle(held.item);
+            held.answer = answer == null ? null : AnswerQueueItem.of(queue, held.item.number(), held.token, answer);
+        });
         update(() -> {
             if (!running.remove(held)) {
                 hungHandlers--;
                 return;
             }
             finishedInThisTick++;
-            failure.ifPresentOrElse(thrown -> failed(held, thrown), () -> {
+            if (failure.isPresent()) {
+                failed(held, failure.get());
+            } else if (held.answer != null) {
+                answering.add(held);
+                answer(held, held.answer);
+            } else {
                 streak.succeeded();
                 finished.add(held);
-            });
+            }
         });
+    }
+
+    /** It is safe to send an answer again, because the first one that takes effect removes the item. */
+    private void answer(Held held, AnswerQueueItem answer) {
+        Runnable again = () -> unsent.add(() -> {
+            if (ticks() < held.interruptTick) {
+                answer(held, answer);
+            } else {
+                answering.remove(held);
+                retry(
+                        held,
+                        "the answer could not be sent within the run time: check its size against the group's largest request");
+            }
+        });
+        exchange(
+                answer,
+                result -> {
+                    if (result.is(CoreStatus.DEADLINE_EXCEEDED)) {
+                        again.run();
+                        return;
+                    }
+                    answering.remove(held);
+                    if (result.isDone()) {
+                        streak.succeeded();
+                        released(List.of(held));
+                    } else {
+                        String error = "the answer " + answer.command() + " was refused: " + result;
+                        log.warn("{} has failed at item {}: {}", label, held.item.number(), error);
+                        retry(held, error);
+                    }
+                },
+                again);
     }
 
     private void failed(Held held, Throwable thrown) {
@@ -279,8 +339,8 @@ public final class WorkerLoop extends ConsumerLoop {
     }
 
     private void extendLeases() {
-        for (List<Held> batch :
-                Iterables.partition(Iterables.concat(waiting, running, finished), MarketLimits.BATCH_ITEMS)) {
+        for (List<Held> batch : Iterables.partition(
+                Iterables.concat(waiting, running, finished, answering), MarketLimits.BATCH_ITEMS)) {
             send(
                     new ExtendLeases(queue, numbers(batch), options.lease(), tokens(batch)),
                     lost -> forget(batch, lost),

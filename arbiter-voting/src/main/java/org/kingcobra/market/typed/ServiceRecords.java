@@ -1,0 +1,36 @@
+package org.kingcobra.market.typed;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import java.util.List;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.MessagingCommands.JoinAsConsumer;
+import org.kingcobra.market.MessagingCommands.ListJoinedNames;
+import org.kingcobra.market.MessagingCommands.Right;
+
+/** Finds the queue or topic that a service has declared for a type of record. */
+final class ServiceRecords {
+    private ServiceRecords() {}
+
+    /** Asks the services to admit the client, and returns the name of the one queue or topic that does. */
+    static String join(Client client, Right right, Class<?> type) {
+        RecordCodec<?> codec = RecordCodec.of(type);
+        client.call(new JoinAsConsumer(codec.name(), right, codec.hashes()));
+        List<String> names = client.call(new ListJoinedNames(codec.name(), right));
+        if (names.isEmpty()) {
+            throw new RefusedException(
+                    MarketStatus.RIGHT_NOT_GRANTED,
+                    "no service admits this client to records of " + codec.name() + ": check the type and the rule in "
+                            + (right == Right.CLAIM ? "Jobs" : "ServiceTopic") + ".declare, and this client's key");
+        }
+        checkState(
+                names.size() == 1,
+                "%s all have records of %s for this client: declare each with its own type",
+                names,
+                codec.name());
+        return names.getFirst();
+    }
+}
