@@ -270,6 +270,14 @@ final class ServiceBugs {
                         "an item that was claimed and not acknowledged does not come back",
                         new Edit(REQUEST + "QueueStore", "putBack(delivery, call);", "remove(delivery.number);")),
                 bug(
+                        "late-answer-takes-effect",
+                        "the answer to a job runs although its delivery has ended",
+                        new Edit(REQUEST + "Queues", "if (isHeld) {", "if (true) {")),
+                bug(
+                        "subscriptions-share-a-position",
+                        "the subscriptions of one client to a topic have one position, so each misses messages",
+                        new Edit(REQUEST + "Subscriptions", "name.isEmpty() ? topic : topic + \"/\" + name", "topic")),
+                bug(
                         "customer-counts-as-staff",
                         "a customer uses a queue or a topic without a grant",
                         new Edit(REQUEST + "Rights", "reader.isStaffOf(owner)", "!reader.isInOpenGroup()")),

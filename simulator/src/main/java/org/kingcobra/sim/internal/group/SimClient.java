@@ -165,6 +165,11 @@ final class SimClient {
     /** The truth with which the actor compares its events. A dishonest client may get the replies to other operations. */
     private final class Events implements Actor.EventOracle {
         @Override
+        public boolean mayBeDeleted(String topic, ByteString event) {
+            return group.session().mayBeDeleted(topic, event);
+        }
+
+        @Override
         public List<ByteString> published(String topic) {
             return group.published(topic);
         }

@@ -85,6 +85,9 @@ public interface Actor {
         /** The serialized events of a topic so far, oldest first. */
         List<ByteString> published(String topic);
 
+        /** Whether the service may have deleted the contents of an event, which it then hides. */
+        boolean mayBeDeleted(String topic, ByteString event);
+
         /** Counts an event that a listener has heard. */
         void delivered();
 

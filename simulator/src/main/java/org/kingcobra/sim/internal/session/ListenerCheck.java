@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.request.ReadEvents;
@@ -51,7 +52,7 @@ final class ListenerCheck {
     private void answered(Reply reply, int publishedBefore) {
         Answer<ReadEvents.Page> page = Answer.of(reply, RecordCodec.of(ReadEvents.Page.class));
         if (page.isDone() && page.orThrow().outcome() == ReadEvents.Outcome.CAUGHT_UP) {
-            keep(candidates.stream().filter(next -> next >= publishedBefore).toList(), "has missed an event");
+            keep(beyondDeleted().filter(next -> next >= publishedBefore).toList(), "has missed an event");
         }
     }
 
@@ -59,12 +60,24 @@ final class ListenerCheck {
         List<ByteString> published = oracle.published(topic);
         oracle.delivered();
         keep(
-                candidates.stream()
+                beyondDeleted()
                         .filter(next ->
                                 next < published.size() && published.get(next).equals(event))
                         .map(next -> next + 1)
                         .toList(),
                 "hears another event than the next one");
+    }
+
+    /** The candidates, and those that follow if the listener has skipped deleted events. */
+    private Stream<Integer> beyondDeleted() {
+        List<ByteString> published = oracle.published(topic);
+        return candidates.stream()
+                .flatMap(first -> Stream.iterate(
+                        first,
+                        next -> next.equals(first)
+                                || (next <= published.size() && oracle.mayBeDeleted(topic, published.get(next - 1))),
+                        next -> next + 1))
+                .distinct();
     }
 
     private void keep(List<Integer> left, String fault) {

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.session;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.sim.internal.event.Check;
@@ -46,6 +47,11 @@ public interface Session {
 
     /** The model of this run, in the state in which the services begin. */
     Model model();
+
+    /** Whether a service may have deleted the contents of an event that it retains by reference. A listener then skips that event. */
+    default boolean mayBeDeleted(String topic, ByteString event) {
+        return false;
+    }
 
     /** Releases what the session holds, at the end of its run. */
     default void close() {}

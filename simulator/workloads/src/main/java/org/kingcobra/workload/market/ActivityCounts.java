@@ -27,6 +27,11 @@ final class ActivityCounts {
         HANDLED_ITEMS,
         /** Commands that name an earlier delivery of an item that their key holds again. */
         LATE_COMMANDS,
+        ANSWERED_JOBS,
+        /** Answers to jobs that had no effect, because their delivery had ended. */
+        LATE_ANSWERS,
+        /** Messages that the shipped subscriber has passed to its handler. */
+        HANDLED_MESSAGES,
         /** Requests that were refused for a missing right. */
         DENIALS,
         /** Requests that only a grant has allowed. */

@@ -68,7 +68,7 @@ import org.kingcobra.workload.market.Participant.Thrown;
  *   <li>{@code faults-are-reported}: a cheat is convicted as soon as a victim has shown what the cheat signed.
  *   <li>{@code service-never-throws}: the shipped client classes throw nothing at an honest client.
  *   <li>{@code correct-replies}: an outsider reads no trade and no case, neither by a query nor as an event.
- *       No item or message is lost, doubled, reordered, or seen without a right.
+ *       No item or message is lost, doubled, reordered, or seen without a right, and one answer to each job takes effect.
  * </ul>
  */
 final class MarketInvariants implements Check {

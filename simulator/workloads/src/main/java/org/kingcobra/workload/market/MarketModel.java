@@ -73,6 +73,7 @@ final class MarketModel implements Model {
 
     final TopicModel topic;
     private final QueueModel queue;
+    private final TaskModel tasks;
     private final List<String> wrongMessages = new ArrayList<>();
     private final ActivityCounts tally;
 
@@ -90,6 +91,7 @@ final class MarketModel implements Model {
         this.cheats = new FraudModel(paymentRetention);
         this.queue = new QueueModel(wrongMessages, running, tally);
         this.topic = new TopicModel(wrongMessages, tally);
+        this.tasks = new TaskModel(wrongMessages, tally);
         this.tally = tally;
         this.court = new CourtModel(tally, running);
     }
@@ -158,6 +160,7 @@ final class MarketModel implements Model {
     void compareMessages(List<ClientId> readers, GroupState state) {
         queue.compare(readers, state);
         topic.compare(readers, state);
+        tasks.compare(state);
     }
 
     /** The wrong answers and events of the queue and the topic since the last call. */
@@ -267,7 +270,9 @@ final class MarketModel implements Model {
     }
 
     private void market(ByteString payload, ClientId signer, Reply reply) {
-        queue.answered(payload, signer, reply);
+        if (!tasks.answered(payload, signer, reply)) {
+            queue.answered(payload, signer, reply);
+        }
         topic.answered(payload, signer, reply);
         if (reply.isDone()) {
             court.done(payload, signer, reply, nowMicros);

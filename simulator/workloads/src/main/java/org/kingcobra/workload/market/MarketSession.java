@@ -2,6 +2,7 @@ package org.kingcobra.workload.market;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -80,7 +81,8 @@ final class MarketSession implements Session {
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),
                 IdempotencyService.mount(Duration.of(READINGS_PER_ID * calendar.readingMicros(), ChronoUnit.MICROS)
                         .plusSeconds(1)),
-                DisputingService.MOUNT);
+                DisputingService.MOUNT,
+                TaskService.MOUNT);
     }
 
     /** Every fourth run trades in a further asset, which the first client defines. */
@@ -111,6 +113,11 @@ final class MarketSession implements Session {
     public Actor actor(int client, RandomStream random) {
         Role role = new Role(client, setting, calendar, mail, new Outbox(), new TreeMap<>(), failures, tally);
         return new Participant(role, setting.size(), random, activities);
+    }
+
+    @Override
+    public boolean mayBeDeleted(String topic, ByteString event) {
+        return model.topic.mayBeDeleted(topic, event);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package org.kingcobra.workload.market;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +87,10 @@ final class QueueActivity extends Activity {
         } else {
             claimed.add(number);
         }
+    }
+
+    Duration leaseTime() {
+        return Duration.of(lease(), ChronoUnit.MICROS);
     }
 
     long lease() {

@@ -8,7 +8,7 @@ import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
-/** Staff and customers that share a work queue and a topic, whose owner grants and revokes the rights to them. They also repeat payments under old request ids. */
+/** Staff and customers that share a work queue and a topic, whose owner grants and revokes the rights to them. They also work on a service's jobs, and repeat payments under old request ids. */
 public final class QueueWorkload extends ActivityWorkload {
     /** The owner and a customer. */
     private static final int CLIENTS_MIN = 2;
@@ -54,12 +54,16 @@ public final class QueueWorkload extends ActivityWorkload {
         QueueActivity basics = new QueueActivity(role, client, random);
         WorkerActivity working = new WorkerActivity(role, client, random, basics);
         OwnerActivity managing = new OwnerActivity(role, client, random);
+        TaskActivity tasks = new TaskActivity(role, client, random, basics);
         return ImmutableList.of(
                 basics,
                 basics,
                 basics,
                 working,
                 working,
+                tasks,
+                tasks,
+                new SubscriberActivity(role, client, random),
                 new RetryActivity(role, client, random),
                 managing,
                 role.isFounder() ? managing : working);

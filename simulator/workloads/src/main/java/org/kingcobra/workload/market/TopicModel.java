@@ -3,6 +3,7 @@ package org.kingcobra.workload.market;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +14,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.DeleteTopic;
 import org.kingcobra.market.MarketCommands.FetchMessages;
@@ -24,6 +26,8 @@ import org.kingcobra.market.MarketEvents.TypedMessage;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
+import org.kingcobra.market.MessagingCommands.OpenedSubscription;
 import org.kingcobra.market.MessagingCommands.Right;
 import org.kingcobra.market.MessagingCommands.SetRetention;
 import org.kingcobra.market.MessagingCommands.StorePosition;
@@ -40,6 +44,8 @@ final class TopicModel {
         }
     }
 
+    private record Subscription(ClientId client, String name) {}
+
     private record Event(String topic, Message message) {}
 
     /** A message is retained at least until the retention has passed since this agreed time. */
@@ -49,7 +55,8 @@ final class TopicModel {
     /** The messages that may still be retained. */
     private final TreeMap<Long, Stored> retained = new TreeMap<>();
 
-    private final Map<ClientId, Long> positions = new TreeMap<>();
+    private final Map<Subscription, Long> positions = new LinkedHashMap<>();
+    private final Map<Subscription, Long> tokens = new LinkedHashMap<>();
     private final ArrayDeque<Event> unheard = new ArrayDeque<>();
     private final List<String> wrong;
     private final ActivityCounts tally;
@@ -87,6 +94,10 @@ final class TopicModel {
             fetched(command, NamedRequest.answer(command, reply));
         });
         NamedRequest.decode(payload, Subscribe.class).ifPresent(command -> access.used(Right.SUBSCRIBE, signer, reply));
+        NamedRequest.decode(payload, OpenTopicSubscription.class).ifPresent(command -> {
+            access.used(Right.SUBSCRIBE, signer, reply);
+            NamedRequest.answer(command, reply).value().ifPresent(opened -> opened(signer, opened));
+        });
         if (reply.isDone()) {
             done(payload, signer);
         }
@@ -104,9 +115,24 @@ final class TopicModel {
             firstCertain = nextNumber;
         });
         NamedRequest.decode(payload, SetRetention.class).ifPresent(command -> retention = command.retention());
-        NamedRequest.decode(payload, Subscribe.class).ifPresent(command -> positions.put(signer, nextNumber));
-        NamedRequest.decode(payload, StorePosition.class)
-                .ifPresent(command -> positions.put(signer, Math.min(command.nextNumber(), nextNumber)));
+        NamedRequest.decode(payload, Subscribe.class)
+                .ifPresent(command -> positions.put(new Subscription(signer, ""), nextNumber));
+        NamedRequest.decode(payload, StorePosition.class).ifPresent(command -> {
+            Subscription subscription = new Subscription(signer, command.subscription());
+            if (command.token() != 0 && command.token() != tokens.getOrDefault(subscription, 0L)) {
+                wrong.add("an earlier reader has moved the position of " + subscription);
+            }
+            positions.put(subscription, Math.min(command.nextNumber(), nextNumber));
+        });
+    }
+
+    private void opened(ClientId signer, OpenedSubscription opened) {
+        Subscription subscription = new Subscription(signer, opened.subscription());
+        long expected = positions.computeIfAbsent(subscription, _ -> nextNumber);
+        if (opened.nextNumber() != expected) {
+            wrong.add(subscription + " goes on at message " + opened.nextNumber() + " instead of " + expected);
+        }
+        tokens.put(subscription, opened.token());
     }
 
     private void published(PublishMessage command, long number) {
@@ -162,10 +188,19 @@ final class TopicModel {
                 NamedRequest.topic(TypedMessage.class, TypedMessage.subject(name, "alarm")),
                 readers,
                 state);
-        positions.forEach((reader, expected) -> MoneyTrailModel.read(new LookUpPosition(name), reader, state)
+        positions.forEach((reader, expected) -> MoneyTrailModel.read(
+                        new LookUpPosition(name, reader.name()), reader.client(), state)
                 .filter(position -> !position.equals(expected))
                 .ifPresent(position ->
                         wrong.add(reader + " would go on at message " + position + " instead of " + expected)));
+    }
+
+    boolean mayBeDeleted(String topic, ByteString event) {
+        if (topic.startsWith(NamedRequest.topic(TypedMessage.class, QueueActivity.TOPIC))) {
+            return RecordCodec.of(TypedMessage.class).readBack(event).message().number() < firstCertain;
+        }
+        return topic.equals(NamedRequest.topic(TopicMessage.class, QueueActivity.TOPIC))
+                && RecordCodec.of(TopicMessage.class).readBack(event).number() < firstCertain;
     }
 
     /** The market has published an event with a message. */

@@ -2,7 +2,6 @@ package org.kingcobra.workload.market;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +25,10 @@ final class WorkerActivity extends Activity {
     private static final int BATCH_ITEMS = 3;
     private static final int HANDLERS = 2;
 
+    private record Held(long number, long token) {}
+
     private final QueueActivity basics;
-    private final List<Long> held = new ArrayList<>();
+    private final List<Held> held = new ArrayList<>();
     private final ArrayDeque<Runnable> handlers = new ArrayDeque<>();
     private final Optional<WorkerLoop> worker;
 
@@ -52,7 +53,7 @@ final class WorkerActivity extends Activity {
             case 1 -> basics.storePosition();
             case 2, 3 -> send(new Enqueue(QueueActivity.QUEUE, ByteString.copyFromUtf8("job " + random.below(100))));
             default -> {
-                if (held.isEmpty()) {
+                if (held.isEmpty() || random.below(3) == 0) {
                     claim();
                 } else {
                     release();
@@ -62,29 +63,33 @@ final class WorkerActivity extends Activity {
     }
 
     private void claim() {
-        role.expect(client.submit(new ClaimItems(QueueActivity.QUEUE, 1 + random.below(BATCH_ITEMS), lease()))
-                .thenAccept(answer ->
-                        answer.value().ifPresent(batch -> batch.items().forEach(item -> held.add(item.number())))));
+        int most = 1 + random.below(BATCH_ITEMS);
+        long after = random.below(4) == 0 ? random.below(20) : 0;
+        role.expect(client.submit(
+                        new ClaimItems(QueueActivity.QUEUE, most, basics.leaseTime(), random.below(4) == 0, after))
+                .thenAccept(answer -> answer.value()
+                        .ifPresent(batch ->
+                                batch.items().forEach(item -> held.add(new Held(item.number(), batch.token()))))));
     }
 
-    /** Some items stay behind, so that their leases expire. */
+    /** Some items stay behind, so that their leases expire. Some deliveries have ended already. */
     private void release() {
         String queue = QueueActivity.QUEUE;
-        List<Long> numbers =
-                held.stream().distinct().limit(1 + random.below(BATCH_ITEMS)).toList();
+        List<Held> some = held.stream().limit(1 + random.below(BATCH_ITEMS)).toList();
+        List<Long> numbers = some.stream().map(Held::number).toList();
+        List<Long> tokens = random.below(4) == 0
+                ? List.of()
+                : some.stream().map(Held::token).toList();
         Command<List<Long>> command = random.pick(List.of(
-                new AcknowledgeItems(queue, numbers),
-                new ExtendLeases(queue, numbers, lease()),
-                new RetryItems(queue, numbers, Duration.ZERO),
-                new RetryItems(queue, numbers, lease()),
-                new GiveBackItems(queue, numbers)));
+                new AcknowledgeItems(queue, numbers, tokens),
+                new ExtendLeases(queue, numbers, basics.leaseTime(), tokens),
+                new RetryItems(queue, numbers, Duration.ZERO, tokens, "failed", /* isUncounted= */ false),
+                new RetryItems(queue, numbers, basics.leaseTime(), tokens, "", random.below(2) == 0),
+                new GiveBackItems(queue, numbers, tokens)));
+
         if (!(command instanceof ExtendLeases)) {
             held.clear();
         }
         send(command);
-    }
-
-    private Duration lease() {
-        return Duration.of(basics.lease(), ChronoUnit.MICROS);
     }
 }
