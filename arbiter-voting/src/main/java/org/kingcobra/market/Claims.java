@@ -143,6 +143,10 @@ final class Claims {
         }
     }
 
+    Optional<ClientId> holderOf(long claim) {
+        return claims.get(claim).filter(ItemClaim::isHeld).map(ItemClaim::claimant);
+    }
+
     /** The reason why the current client does not hold an item; empty if it does. */
     Optional<MarketStatus> obstacle(OpenQueue queue, long number, Invocation call) {
         return queue.leaseOf(number)

@@ -395,6 +395,28 @@ public final class MessagingCommands {
     public record ListJoinedNames(String type, Right right) implements Query<List<String>> {}
 
     /**
+     * Asks who holds which items, within the limits of a batch. Those may ask who may use {@link ListDeadLetters}.
+     *
+     * @param queue the queue's name
+     * @param afterNumber the number of the last item of the previous page; 0 for the first page
+     */
+    public record ListLeasedItems(String queue, long afterNumber) implements Query<List<LeasedQueueItem>> {
+        /** Checks the values against the {@link MarketLimits}. */
+        public ListLeasedItems {
+            MarketArguments.destination("queue", queue);
+        }
+    }
+
+    /**
+     * An item that is leased, or waits for a retry.
+     *
+     * @param item the item
+     * @param holder the client that holds it; empty while it waits for a retry
+     * @param token the token of its last delivery, which only the holder can use
+     */
+    public record LeasedQueueItem(QueueItem item, Optional<ClientId> holder, long token) {}
+
+    /**
      * Fetches the next dead letters like {@link ListDeadLetters}, each with its last error.
      *
      * @param queue the queue's name

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Requester;
@@ -25,6 +26,7 @@ import org.kingcobra.market.MarketCommands.QueueItem;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ClaimedItems;
 import org.kingcobra.market.MessagingCommands.DeadLetter;
+import org.kingcobra.market.MessagingCommands.LeasedQueueItem;
 import org.kingcobra.market.MessagingCommands.QueueBacklog;
 
 /**
@@ -476,6 +478,20 @@ final class QueueStore {
                                     .body()
                                     .concat(ByteString.copyFromUtf8(
                                             letter.lastError().orElse(""))));
+        }
+
+        /** @param holders finds the holder of a claim */
+        List<LeasedQueueItem> leases(long afterNumber, LongFunction<Optional<ClientId>> holders) {
+            Iterator<LeasedQueueItem> leases = Iterators.transform(
+                    leasedItems
+                            .withPrefix(before.id)
+                            .after(key(afterNumber))
+                            .values()
+                            .iterator(),
+                    lease -> new LeasedQueueItem(
+                            letterOf(lease.delivery).item(), holders.apply(lease.claim), lease.delivery.token));
+            return PageBudget.ofAnswer(MarketLimits.BATCH_ITEMS)
+                    .take(leases, lease -> lease.item().body());
         }
 
         private DeadLetter letterOf(Delivery delivery) {

@@ -60,6 +60,7 @@ import org.kingcobra.market.MessagingCommands.JoinAsConsumer;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
 import org.kingcobra.market.MessagingCommands.ListJoinedNames;
+import org.kingcobra.market.MessagingCommands.ListLeasedItems;
 import org.kingcobra.market.MessagingCommands.ListQueues;
 import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
@@ -189,6 +190,7 @@ final class GoldenCommands {
                 .put("declare-destination", new DeclareDestination(Right.CLAIM, "work"))
                 .put("admit-consumer", new AdmitConsumer(Right.CLAIM, "work", "PriceJob", /* isAdmitted= */ true))
                 .put("enqueue-later", new EnqueueLater("desk:work", ByteString.EMPTY, minute))
+                .put("leased-items", new ListLeasedItems("work", 3))
                 .buildOrThrow()
                 .forEach((name, request) -> commands.put(name, NamedRequest.payloadOf(request)));
     }

@@ -41,7 +41,9 @@ import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
 import org.kingcobra.market.MessagingCommands.FetchDeadLetters;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
+import org.kingcobra.market.MessagingCommands.LeasedQueueItem;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
+import org.kingcobra.market.MessagingCommands.ListLeasedItems;
 import org.kingcobra.market.MessagingCommands.ListQueues;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
 import org.kingcobra.market.MessagingCommands.QueueBacklog;
@@ -250,6 +252,18 @@ class QueueTest {
 
         assertEquals(List.of(2L), claimAll());
         assertEquals(List.of(), boris.call(new AcknowledgeItems("work", List.of(1L))));
+    }
+
+    @Test
+    void theOwnerSeesWhoHoldsAnItemAndAFullPageFitsAQuery() {
+        fill(MarketLimits.BATCH_ITEMS);
+        claimAll();
+        boris.call(new RetryItems("work", List.of(1L), LEASE));
+        List<LeasedQueueItem> leases = bella.call(new ListLeasedItems("work", 0));
+        assertEquals(MarketLimits.BATCH_ITEMS, leases.size());
+        assertEquals(
+                List.of(Optional.empty(), Optional.of(BORIS.id())),
+                List.of(leases.getFirst().holder(), leases.getLast().holder()));
     }
 
     @Test

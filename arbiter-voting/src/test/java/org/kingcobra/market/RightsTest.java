@@ -56,6 +56,7 @@ import org.kingcobra.market.MessagingCommands.GrantRight;
 import org.kingcobra.market.MessagingCommands.Grantee;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.market.MessagingCommands.ListLeasedItems;
 import org.kingcobra.market.MessagingCommands.ListQueues;
 import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
@@ -210,6 +211,7 @@ class RightsTest {
 
         for (Request<?> request : List.<Request<?>>of(
                 new ListDeadLetters("jobs", 0),
+                new ListLeasedItems("jobs", 0),
                 new RequeueDeadLetters("jobs", List.of(1L)),
                 new DiscardDeadLetters("jobs", List.of(1L)),
                 new ListGrantees("jobs", Right.CLAIM, Optional.empty()))) {

@@ -135,16 +135,19 @@ public final class Subscriber implements AutoCloseable {
                     topic);
             OPEN.remove(key, other);
         }
+        boolean hasStarted = false;
         try {
             SubscriberLoop loop = new SubscriberLoop(client, client.call(open), handler, subscriber.threads);
             subscriber.loop.complete(loop);
             loop.start();
             subscriber.threads.drive(loop);
             var _ = loop.stopped().whenComplete((_, _) -> OPEN.remove(key, subscriber));
+            hasStarted = true;
             return subscriber;
-        } catch (ClientException | RefusedException e) {
-            OPEN.remove(key, subscriber);
-            throw e;
+        } finally {
+            if (!hasStarted) {
+                OPEN.remove(key, subscriber);
+            }
         }
     }
 

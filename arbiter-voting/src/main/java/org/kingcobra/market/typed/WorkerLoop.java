@@ -129,8 +129,7 @@ public final class WorkerLoop extends ConsumerLoop {
         if (finishedInLastTick == 0) {
             giveBackWaiting();
         }
-        unsent.forEach(Runnable::run);
-        unsent.clear();
+        sendAgain();
         for (Held held : List.copyOf(running)) {
             if (ticks() == held.interruptTick) {
                 held.run.interrupt();
@@ -147,6 +146,11 @@ public final class WorkerLoop extends ConsumerLoop {
         if (ticks() % Math.max(1, options.lease().dividedBy(TICK) / EXTENSIONS_PER_LEASE) == 0) {
             extendLeases();
         }
+    }
+
+    private void sendAgain() {
+        unsent.forEach(Runnable::run);
+        unsent.clear();
     }
 
     @Override
@@ -169,6 +173,9 @@ public final class WorkerLoop extends ConsumerLoop {
     void decide() {
         if (isStopping()) {
             giveBackWaiting();
+            if (!isPaused()) {
+                sendAgain();
+            }
         }
         int places = options.handlers() - Math.max(0, hungHandlers - HUNG_HANDLERS_MAX);
         while (running.size() < places && !waiting.isEmpty()) {
@@ -231,6 +238,7 @@ public final class WorkerLoop extends ConsumerLoop {
                 answer,
                 result -> {
                     if (result.is(CoreStatus.DEADLINE_EXCEEDED)) {
+                        pauseAfter(result);
                         again.run();
                         return;
                     }
