@@ -79,6 +79,20 @@ class PublishedReleasesIT {
                 current.succeed(history).replaceAll(head, "$1"));
     }
 
+    @ParameterizedTest
+    @MethodSource("org.kingcobra.testing.PublishedRelease#built")
+    @Tag("scaled")
+    void leasesRetriesAndPositionsGoOnAfterTheSwitch(PublishedRelease release, @TempDir Path parent)
+            throws IOException {
+        assumeTrue(release.number() > 1, "MarketOfReleaseOneIT has the queues of release 1");
+        List<Object> program = ReleaseJvm.program(EmbeddedConsumers.class);
+        Path folder = parent.resolve("group");
+        var _ = jvmOf(release).succeed(program, folder, "open");
+        assertEquals(
+                List.of("not held []", "items [b2, c2, d1]", "messages bcd", "depth 0"),
+                current.succeed(program, folder, "continue").lines().toList());
+    }
+
     /** The fixtures have an offer, a closed trade and the open case 2. The released command line does all the trading. */
     @ParameterizedTest
     @MethodSource("org.kingcobra.testing.PublishedRelease#built")
