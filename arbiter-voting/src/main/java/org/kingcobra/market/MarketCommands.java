@@ -428,7 +428,7 @@ public final class MarketCommands {
     public record PublishMessage(String topic, ByteString body, String type) implements Command<Long> {
         /** Checks the values against the {@link MarketLimits}. */
         public PublishMessage {
-            MarketArguments.name("topic", topic);
+            MarketArguments.destination("topic", topic);
             MessagingCommands.checkBody(body);
             MarketArguments.messageType(type);
         }
@@ -445,26 +445,27 @@ public final class MarketCommands {
     }
 
     /**
-     * Subscribes to a topic, and answers with the number of its next message.
+     * Subscribes to a topic without a name, and answers with the number of its next message. See also
+     * {@link MessagingCommands.OpenTopicSubscription}.
      *
      * @param topic the topic's name
      */
     public record Subscribe(String topic) implements Command<Long> {
         /** Checks the values against the {@link MarketLimits}. */
         public Subscribe {
-            MarketArguments.name("topic", topic);
+            MarketArguments.destination("topic", topic);
         }
     }
 
     /**
-     * Ends a subscription, also one to a deleted topic.
+     * Ends the subscription without a name, also one to a deleted topic. See also {@link MessagingCommands.DeleteTopicSubscription}.
      *
      * @param topic the topic's name
      */
     public record Unsubscribe(String topic) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public Unsubscribe {
-            MarketArguments.name("topic", topic);
+            MarketArguments.destination("topic", topic);
         }
     }
 
@@ -477,17 +478,37 @@ public final class MarketCommands {
      * @param most the most messages to return
      * @param types at most {@link MarketLimits#FETCH_TYPES} types of the wanted messages, or none for all messages. Messages of other
      *     types add nothing to the cost
+     * @param subscription the name of the client's subscription, or an empty string
+     * @param token as in {@link MessagingCommands.StorePosition}
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record FetchMessages(String topic, long fromNumber, int most, Set<String> types)
+    public record FetchMessages(
+            String topic,
+            long fromNumber,
+            int most,
+            Set<String> types,
+            @Since(3) @Omittable String subscription,
+            @Since(3) @Omittable long token)
             implements Command<MessagePage> {
         /** Checks the values against the {@link MarketLimits}. */
         public FetchMessages {
-            MarketArguments.name("topic", topic);
+            MarketArguments.subscription(topic, subscription);
             MarketArguments.number("message", fromNumber);
             MarketArguments.count("messages", most, MarketLimits.FETCH_MESSAGES);
             MarketArguments.messageTypes(types);
             types = ImmutableSortedSet.copyOf(types);
+        }
+
+        /**
+         * Fetches for the subscription without a name.
+         *
+         * @param topic the topic's name
+         * @param fromNumber the number of the first wanted message
+         * @param most the most messages to return
+         * @param types the types of the wanted messages, or none for all messages
+         */
+        public FetchMessages(String topic, long fromNumber, int most, Set<String> types) {
+            this(topic, fromNumber, most, types, "", 0);
         }
 
         /**
@@ -555,7 +576,7 @@ public final class MarketCommands {
     public record Enqueue(String queue, ByteString body) implements Command<EnqueuedItem> {
         /** Checks the values against the {@link MarketLimits}. */
         public Enqueue {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
             MessagingCommands.checkBody(body);
         }
     }
@@ -577,7 +598,7 @@ public final class MarketCommands {
     public record ClaimItem(String queue, long leaseMicros) implements Command<ClaimedItem> {
         /** Checks the values against the {@link MarketLimits}. */
         public ClaimItem {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
             MarketArguments.lease(leaseMicros);
         }
     }
@@ -599,7 +620,7 @@ public final class MarketCommands {
     public record Acknowledge(String queue, long number) implements Command<Done> {
         /** Checks the values against the {@link MarketLimits}. */
         public Acknowledge {
-            MarketArguments.name("queue", queue);
+            MarketArguments.destination("queue", queue);
             MarketArguments.number("item", number);
         }
     }

@@ -82,6 +82,10 @@ public final class MarketLimits {
     public static final int TOPICS = 1_024;
     public static final int SUBSCRIPTIONS_PER_CLIENT = 256;
     public static final int SUBSCRIPTIONS = 16_384;
+    /** The most subscriptions whose lag one query examines, and the most in its answer. */
+    public static final int EXAMINED_SUBSCRIPTIONS = 1_000;
+
+    public static final int LISTED_SUBSCRIPTIONS = 100;
     /** The largest body of a message or an item. */
     public static final int MESSAGE_BYTES = 256 << 10;
 
@@ -115,7 +119,10 @@ public final class MarketLimits {
     /** An item becomes a dead letter after this many failed deliveries, unless its queue's owner chooses another number. */
     public static final int DEFAULT_DELIVERIES = 10;
 
-    /** The most items that one client holds, or has set to wait for a retry. */
+    /** The longest error that an item keeps. */
+    public static final int ERROR_CHARACTERS = 512;
+
+    /** The most items that one client holds. */
     public static final int CLAIMS_PER_CLIENT = 16_384;
 
     public static final long LEASE_MICROS_MAX = HOUR_MICROS;

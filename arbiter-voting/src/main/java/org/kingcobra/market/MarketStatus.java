@@ -62,13 +62,15 @@ public enum MarketStatus {
     GOODS_TOO_LARGE,
 
     TOPIC_UNKNOWN,
-    /** A client outside the sender's party has, or had, a queue or topic of this name. Choose another name. */
+    /** A customer, or a client outside the sender's party, has or had a queue or topic of this name. Choose another name. */
     NAME_TAKEN,
     /** The owner of the queue or topic has not granted the client this right. */
     RIGHT_NOT_GRANTED,
     TOPIC_ALREADY_EXISTS,
     NOT_SUBSCRIBED,
     ALREADY_SUBSCRIBED,
+    /** Another reader has opened the subscription since the sender got its token. */
+    SUBSCRIPTION_TAKEN_OVER,
     /** The topic has dropped this message. The explanation is the number of the oldest retained one. */
     MESSAGE_NO_LONGER_RETAINED,
 

@@ -19,6 +19,9 @@ import org.kingcobra.bft.internal.request.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.market.DeclaredDestinations.AdmitConsumer;
+import org.kingcobra.market.DeclaredDestinations.DeclareDestination;
+import org.kingcobra.market.DeclaredDestinations.EnqueueLater;
 import org.kingcobra.market.MarketCommands.Acknowledge;
 import org.kingcobra.market.MarketCommands.ClaimItem;
 import org.kingcobra.market.MarketCommands.CreateQueue;
@@ -43,24 +46,33 @@ import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketCommands.Unsubscribe;
 import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
+import org.kingcobra.market.MessagingCommands.AnswerQueueItem;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.DeleteTopicSubscription;
 import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
+import org.kingcobra.market.MessagingCommands.FetchDeadLetters;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
 import org.kingcobra.market.MessagingCommands.GrantRight;
 import org.kingcobra.market.MessagingCommands.Grantee;
+import org.kingcobra.market.MessagingCommands.JoinAsConsumer;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.market.MessagingCommands.ListJoinedNames;
+import org.kingcobra.market.MessagingCommands.ListLeasedItems;
 import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
 import org.kingcobra.market.MessagingCommands.RetryItems;
 import org.kingcobra.market.MessagingCommands.RevokeRight;
 import org.kingcobra.market.MessagingCommands.Right;
 import org.kingcobra.market.MessagingCommands.SetRetention;
 import org.kingcobra.market.MessagingCommands.StorePosition;
+import org.kingcobra.market.MessagingCommands.TrustOwner;
 import org.kingcobra.testing.StubClient;
 
 /** One example of every command as the client writes it. */
@@ -160,6 +172,7 @@ final class GoldenCommands {
                 .put("retry-items", new RetryItems("work", numbers, minute))
                 .put("give-back-items", new GiveBackItems("work", numbers))
                 .put("dead-letters", new ListDeadLetters("work", 3))
+                .put("fetch-dead-letters", new FetchDeadLetters("work", 3))
                 .put("requeue-dead-letters", new RequeueDeadLetters("work", numbers))
                 .put("discard-dead-letters", new DiscardDeadLetters("work", numbers))
                 .put("look-up-queue", new LookUpQueue("work"))
@@ -167,6 +180,17 @@ final class GoldenCommands {
                 .put("set-retention", new SetRetention("news", minute))
                 .put("look-up-position", new LookUpPosition("news"))
                 .put("store-position", new StorePosition("news", 7))
+                .put("open-subscription", new OpenTopicSubscription("news", "billing"))
+                .put("delete-subscription", new DeleteTopicSubscription("news", "billing", Optional.of(SELLER)))
+                .put("subscriptions", new ListTopicSubscriptions())
+                .put("trust-owner", new TrustOwner("work", Right.ENQUEUE, Optional.of(SELLER)))
+                .put("answer-queue-item", AnswerQueueItem.of("desk:work", 4, 9, new DeleteQueue("work")))
+                .put("join-as-consumer", new JoinAsConsumer("PriceJob", Right.CLAIM, ByteString.EMPTY))
+                .put("joined-names", new ListJoinedNames("PriceJob", Right.CLAIM))
+                .put("declare-destination", new DeclareDestination(Right.CLAIM, "work"))
+                .put("admit-consumer", new AdmitConsumer(Right.CLAIM, "work", "PriceJob", /* isAdmitted= */ true))
+                .put("enqueue-later", new EnqueueLater("desk:work", ByteString.EMPTY, minute))
+                .put("leased-items", new ListLeasedItems("work", 3))
                 .buildOrThrow()
                 .forEach((name, request) -> commands.put(name, NamedRequest.payloadOf(request)));
     }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,6 +48,7 @@ import org.kingcobra.market.MarketEvents.TypedMessage;
 import org.kingcobra.market.MessagingCommands.AcknowledgeItems;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
+import org.kingcobra.market.MessagingCommands.DeleteTopicSubscription;
 import org.kingcobra.market.MessagingCommands.DiscardDeadLetters;
 import org.kingcobra.market.MessagingCommands.ExtendLeases;
 import org.kingcobra.market.MessagingCommands.GiveBackItems;
@@ -54,15 +56,19 @@ import org.kingcobra.market.MessagingCommands.GrantRight;
 import org.kingcobra.market.MessagingCommands.Grantee;
 import org.kingcobra.market.MessagingCommands.ListDeadLetters;
 import org.kingcobra.market.MessagingCommands.ListGrantees;
+import org.kingcobra.market.MessagingCommands.ListLeasedItems;
 import org.kingcobra.market.MessagingCommands.ListQueues;
+import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
 import org.kingcobra.market.MessagingCommands.LookUpPosition;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
+import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 import org.kingcobra.market.MessagingCommands.RequeueDeadLetters;
 import org.kingcobra.market.MessagingCommands.RetryItems;
 import org.kingcobra.market.MessagingCommands.RevokeRight;
 import org.kingcobra.market.MessagingCommands.Right;
 import org.kingcobra.market.MessagingCommands.SetRetention;
 import org.kingcobra.market.MessagingCommands.StorePosition;
+import org.kingcobra.market.MessagingCommands.TrustOwner;
 
 /** The access to queues and topics in a group of parties. */
 class RightsTest {
@@ -134,6 +140,7 @@ class RightsTest {
             case SUBSCRIBE ->
                 List.of(
                         new Subscribe("jobs"),
+                        new OpenTopicSubscription("jobs", "own"),
                         new FetchMessages("jobs", 1, 1),
                         new LookUpPosition("jobs"),
                         new StorePosition("jobs", 1));
@@ -204,6 +211,7 @@ class RightsTest {
 
         for (Request<?> request : List.<Request<?>>of(
                 new ListDeadLetters("jobs", 0),
+                new ListLeasedItems("jobs", 0),
                 new RequeueDeadLetters("jobs", List.of(1L)),
                 new DiscardDeadLetters("jobs", List.of(1L)),
                 new ListGrantees("jobs", Right.CLAIM, Optional.empty()))) {
@@ -296,5 +304,91 @@ class RightsTest {
         }
 
         assertEquals("jobs", group.client("acme").call(new ListQueues()).get(0).queue());
+    }
+
+    @Test
+    void aPartySeesAndEndsOnlyItsOwnSubscriptions() {
+        Client partner = staff("bolt", "partner");
+        office.call(new GrantRight("jobs", Right.SUBSCRIBE, new Grantee.OneClient(partner.id())));
+        partner.call(new OpenTopicSubscription("jobs", "billing"));
+        assertEquals(1, group.client("bolt").call(new ListTopicSubscriptions()).size());
+        assertEquals(List.of(), group.client("cedar").call(new ListTopicSubscriptions()));
+        office.call(new RevokeRight("jobs", Right.SUBSCRIBE, new Grantee.OneClient(partner.id())));
+        assertEquals(List.of(), partner.call(new ListTopicSubscriptions()));
+
+        DeleteTopicSubscription end = new DeleteTopicSubscription("jobs", "billing", Optional.of(partner.id()));
+        assertRefused(MarketStatus.NOT_THE_OWNER, office, end);
+        group.client("bolt").call(end);
+    }
+
+    @Test
+    @Tag("full")
+    void theMostSubscriptionsThatAQueryExaminesFitItsWorkLimit() {
+        for (int i = 0; i <= MarketLimits.EXAMINED_SUBSCRIPTIONS; i++) {
+            office.call(new OpenTopicSubscription("jobs", "s".repeat(60) + i));
+            if (i % 100 == 0) {
+                office.call(new PublishMessage("jobs", TEXT));
+                group.advance(Duration.ofMinutes(2));
+            }
+        }
+        assertEquals(
+                11,
+                group.client("acme")
+                        .call(new ListTopicSubscriptions())
+                        .getFirst()
+                        .unread());
+    }
+
+    @Test
+    void theStaffUsesTheQueueOrTopicOfACustomerOnlyOnPurpose() {
+        office.call(new DeleteQueue("jobs"));
+        office.call(new DeleteTopic("jobs"));
+        Client ann = customer("acme", "ann");
+        for (Command<?> create : List.of(new CreateQueue("jobs"), new CreateTopic("jobs"))) {
+            ann.call(create);
+            assertRefused(MarketStatus.NAME_TAKEN, office, create);
+        }
+        Client rival = staff("bolt", "rival");
+        for (Right right : Right.values()) {
+            ann.call(new GrantRight("jobs", right, new Grantee.Everybody()));
+            Request<?> use = requestsOf(right).getFirst();
+            assertRefused(MarketStatus.NOT_THE_OWNER, ann, new TrustOwner("jobs", right, Optional.of(ann.id())));
+            office.call(new TrustOwner("jobs", right, Optional.of(rival.id())));
+            assertRefused(MarketStatus.NAME_TAKEN, office, use);
+            group.client("acme").call(new TrustOwner("jobs", right, Optional.of(ann.id())));
+            assertTrue(office.submit(use).join().isDone(), use::toString);
+            assertRefused(MarketStatus.NAME_TAKEN, rival, use);
+        }
+        group.client("acme").call(new DeleteQueue("jobs"));
+        office.call(new CreateQueue("jobs"));
+    }
+
+    @Test
+    void messagesLeaveRoomForOtherCommandsAndTheRefusalNamesTheLargestUser() {
+        Client ann = customer("acme", "ann");
+        ann.call(new CreateTopic("log"));
+        ann.call(new CreateQueue("mail"));
+        ann.call(new Enqueue("mail", TEXT));
+        for (int bytes = MarketLimits.MESSAGE_BYTES; bytes > 0; bytes /= 2) {
+            PublishMessage message = new PublishMessage("log", ByteString.copyFrom(new byte[bytes]));
+            while (ann.submit(message).join().isDone()) {
+                assertTrue(group.sequence() < 9_999);
+            }
+        }
+        String refusal = ann.submit(
+                        new Enqueue("mail", TEXT.concat(TEXT).concat(TEXT).concat(TEXT)))
+                .join()
+                .explanation();
+        assertTrue(refusal.matches(".*the topic log with \\d{4,} bytes.*SetRetention.*"), refusal);
+        ann.call(new MarketCommands.MakeSuggestion("x".repeat(MarketLimits.SUGGESTION_CHARACTERS)));
+
+        group.advance(Duration.ofDays(8));
+        Enqueue large = new Enqueue("mail", ByteString.copyFrom(new byte[MarketLimits.MESSAGE_BYTES]));
+        while (ann.submit(large).join().isDone()) {
+            assertTrue(group.sequence() < 99_999);
+        }
+        refusal = ann.submit(new PublishMessage("log", large.body())).join().explanation();
+
+        assertTrue(refusal.contains("the queue mail with"), refusal);
     }
 }

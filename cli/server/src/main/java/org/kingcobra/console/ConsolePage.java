@@ -171,6 +171,7 @@ public record ConsolePage(ConsoleSnapshot snapshot, KeyNames names, String polic
                         ShareSection.of(snapshot).section(),
                         snapshot.status().flatMap(status -> new ServiceSection(status).section()),
                         new QueueSection(health.waiting().queues(), names).section(),
+                        new SubscriptionSection(health.waiting().subscriptions(), names).section(),
                         court.filter(state -> !state.members().isEmpty())
                                 .map(state -> new MemberSection(state, names, health.now()).section()),
                         court.filter(state -> !state.openCases().isEmpty())

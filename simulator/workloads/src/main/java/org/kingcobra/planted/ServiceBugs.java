@@ -268,10 +268,15 @@ final class ServiceBugs {
                 bug(
                         "claimed-item-lost",
                         "an item that was claimed and not acknowledged does not come back",
-                        new Edit(
-                                REQUEST + "QueueStore",
-                                "putBack(new Delivery(delivery.number, delivery.publisher, delivery.count, isSuspect), call);",
-                                "remove(delivery.number);")),
+                        new Edit(REQUEST + "QueueStore", "putBack(delivery, call);", "remove(delivery.number);")),
+                bug(
+                        "late-answer-takes-effect",
+                        "the answer to a job runs although its delivery has ended",
+                        new Edit(REQUEST + "Queues", "if (isHeld) {", "if (true) {")),
+                bug(
+                        "subscriptions-share-a-position",
+                        "the subscriptions of one client to a topic have one position, so each misses messages",
+                        new Edit(REQUEST + "Subscriptions", "name.isEmpty() ? topic : topic + \"/\" + name", "topic")),
                 bug(
                         "customer-counts-as-staff",
                         "a customer uses a queue or a topic without a grant",
