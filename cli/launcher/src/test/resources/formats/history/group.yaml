@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 22df9dbbbc29f0ea9b10163253772febdc49af9d47085772bc87e9e21eb65f04
+group: 22bb0b53979762ba01fdc115779d8b4e87f52726bc3059fc96cc13515d93c203
 replicas:
-  0: localhost:24001
+  0: localhost:12501
 services:
   arbiters: ''
   bond: '100'
@@ -12,10 +12,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: b77a62d3d7953aed605e4bc3d6890b187a43aae3ce2306d36880d104de203e9d
-  authority: 4ed5b3bf120e3d2350f66de906ef53eb72b876520074cd2f0e70cf8069f5d8f7
+  nonce: 9715b3470844fab9eb2c7594ee0b0f447a43aae3ce2306d36880d104de203e9d
+  authority: 01353a03329c918bf2123abd3b8029e91e2c9a4e056c21b40696c5721a808672
   keys:
-    0: 05f94f09a3f76ab35496dd51cbe55c04924a4daa36e564e77e2eecf840782778
+    0: 04a5aa14b4c85abab6e32f6838e961a21f81948c441634e3354bddbce2bb6d1b
   parties: acme
   operators: acme
 rules:
