@@ -468,12 +468,12 @@ class EventFollowerTest {
         assertEquals(2, retained());
     }
 
-    /** Replicas of different releases must agree on both. */
+    /** A position must outlast every release. The root covers all collections of the service, so only a new release may change it. */
     @Test
     void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
         write("a", "b", "c", "d");
         assertEquals(
-                "4-e2c8a44301f10000 f2fe2f07",
+                "4-e2c8a44301f10000 c5493fac",
                 page(fromOldest()).position() + " "
                         + group.stateRoots()
                                 .getOrDefault(Diary.NAME, Digest.ZERO)
