@@ -23,7 +23,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Request;
@@ -293,7 +292,7 @@ class JobsTest {
                 Worker _ = Worker.start(client, PriceJob.class, job -> new Quote(job.id, 7));
                 Subscriber _ = Subscriber.start(client, Priced.class, "billing", heard::add)) {
             assertEquals(new Priced(client.call(new Ask(Duration.ZERO)), 7), heard.take());
-            assertThrows(RefusedException.class, () -> Worker.start(client, Priced.class, _ -> null));
+            assertThrows(IllegalStateException.class, () -> Worker.start(client, Priced.class, _ -> null));
         }
     }
 }

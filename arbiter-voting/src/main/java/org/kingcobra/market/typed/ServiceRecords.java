@@ -4,9 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import java.util.List;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.MessagingCommands.JoinAsConsumer;
 import org.kingcobra.market.MessagingCommands.ListJoinedNames;
 import org.kingcobra.market.MessagingCommands.Right;
@@ -20,12 +18,11 @@ final class ServiceRecords {
         RecordCodec<?> codec = RecordCodec.of(type);
         client.call(new JoinAsConsumer(codec.name(), right, codec.hashes()));
         List<String> names = client.call(new ListJoinedNames(codec.name(), right));
-        if (names.isEmpty()) {
-            throw new RefusedException(
-                    MarketStatus.RIGHT_NOT_GRANTED,
-                    "no service admits this client to records of " + codec.name() + ": check the type and the rule in "
-                            + (right == Right.CLAIM ? "Jobs" : "ServiceTopic") + ".declare, and this client's key");
-        }
+        checkState(
+                !names.isEmpty(),
+                "no service admits this client to records of %s: check the type and the rule in %s.declare, and this client's key",
+                codec.name(),
+                right == Right.CLAIM ? "Jobs" : "ServiceTopic");
         checkState(
                 names.size() == 1,
                 "%s all have records of %s for this client: declare each with its own type",

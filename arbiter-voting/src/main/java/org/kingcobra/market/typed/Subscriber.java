@@ -88,8 +88,8 @@ public final class Subscriber implements AutoCloseable {
     /**
      * Starts a subscriber of the topic that a service has declared with this type, like {@link #start(Client, String, String, Handler)}.
      *
-     * @throws RefusedException if no service has such a topic for this client, or the service's type differs
-     * @throws IllegalStateException if several topics of that type admit this client
+     * @throws RefusedException if the service's type differs
+     * @throws IllegalStateException if none or several topics of that type admit this client
      */
     public static <M> Subscriber start(Client client, Class<M> type, String name, MessageHandler<M> handler) {
         RecordCodec<M> codec = RecordCodec.of(type);

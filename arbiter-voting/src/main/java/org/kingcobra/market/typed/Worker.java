@@ -148,8 +148,8 @@ public final class Worker implements AutoCloseable {
     /**
      * Starts a worker for the jobs that a service has declared with this type.
      *
-     * @throws RefusedException if no service has such jobs for this client, or the service's type differs
-     * @throws IllegalStateException if several queues of that type admit this client
+     * @throws RefusedException if the service's type differs
+     * @throws IllegalStateException if none or several queues of that type admit this client
      * @throws org.kingcobra.bft.ClientException if the group does not answer
      */
     public static <J> Worker start(Client client, Class<J> type, Options options, JobHandler<J> handler) {

@@ -47,8 +47,9 @@ class AdvisedCommandsTest {
     private static final Pattern OPTION_ON_A_PAGE = Pattern.compile("`(--[a-z][a-z0-9-]*+)");
     private static final Pattern WORD = Pattern.compile("((?:\"[^\"]*+\"|'[^']*+'|\\S)++)");
 
-    /** Those of Spring Boot, Spark and Helm. */
-    private static final Set<String> OPTIONS_OF_OTHER_PROGRAMS = Set.of("--kingcobra", "--conf", "--force");
+    /** Those of Spring Boot, Spark, Helm and Java. */
+    private static final Set<String> OPTIONS_OF_OTHER_PROGRAMS =
+            Set.of("--kingcobra", "--conf", "--force", "--add-opens");
 
     private final List<String> faults = new ArrayList<>();
 

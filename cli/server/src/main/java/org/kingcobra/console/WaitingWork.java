@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork;
@@ -16,6 +17,7 @@ import org.kingcobra.court.CourtCommands.ListWaitingCases;
 import org.kingcobra.court.CourtCommands.WaitingCases;
 import org.kingcobra.market.MessagingCommands.ListQueues;
 import org.kingcobra.market.MessagingCommands.ListTopicSubscriptions;
+import org.kingcobra.market.MessagingCommands.QueueBacklog;
 
 /** Overdue work, failing handlers, cases without arbiters, work queues and subscriptions. A service gets at most one warning of each kind. */
 public record WaitingWork(
@@ -26,13 +28,14 @@ public record WaitingWork(
     public static final WaitingWork NONE = new WaitingWork(List.of(), List.of(), List.of(), List.of());
 
     static WaitingWork read(QuerySource source, Map<ClientId, String> names, Instant now) {
+        Optional<List<QueueBacklog>> queues = Lookups.findIn(source, new ListQueues());
         return new WaitingWork(
                 source.call(new ListLateWork()).all(),
                 Lookups.findIn(source, new ListWaitingCases()).orElse(List.of()),
-                Lookups.findIn(source, new ListQueues()).orElse(List.of()).stream()
+                queues.orElse(List.of()).stream()
                         .map(queue -> QueueHealth.of(queue, names, now))
                         .toList(),
-                Lookups.findIn(source, new ListTopicSubscriptions()).orElse(List.of()).stream()
+                queues.flatMap(_ -> Lookups.findIn(source, new ListTopicSubscriptions())).orElse(List.of()).stream()
                         .map(lag -> SubscriptionHealth.of(lag, names, now))
                         .toList());
     }

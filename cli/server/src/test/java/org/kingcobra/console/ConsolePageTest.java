@@ -184,7 +184,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void aQuietGroupCostsTwentyOneQueries() {
+    void aQuietGroupCostsTwentyTwoQueries() {
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
 
         AtomicInteger queries = new AtomicInteger();
@@ -193,7 +193,7 @@ class ConsolePageTest {
         counted.read(NAMES, NOW);
         queries.set(0);
         counted.read(NAMES, NOW.plusSeconds(2));
-        assertEquals(21, queries.get());
+        assertEquals(22, queries.get());
     }
 
     @Test

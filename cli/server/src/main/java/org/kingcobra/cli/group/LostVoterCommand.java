@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "lost-voter",
         description =
-                "Ends the wait of this host's replicas for a voter that is lost for good, without a restart. Run it on"
+                "Ends a replica's wait for a voter that is lost for good, without a restart. Run it on"
                         + " the host of each waiting replica, as a user who may write to its data folder. First make sure that"
                         + " the folders are neither copies nor the wrong volumes: commands that only that voter holds are lost.")
 public final class LostVoterCommand extends Subcommand {

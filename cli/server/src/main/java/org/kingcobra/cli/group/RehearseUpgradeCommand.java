@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rehearse-upgrade",
         description = {
-            "Reports all that would stop a replica after a switch to this release, while the group still runs the old one."
+            "Reports all that would stop a replica after a switch to this release. Run it before you order the switch."
                     + " It migrates a scratch copy of a backup's last checkpoint, needs no key, and changes no file.",
             "Give it the options of your 'kingcobra replica', with the jars that you will deploy, and run it with the"
                     + " replica's Java and heap. It exits with status 1 if it finds an obstacle."
