@@ -32,6 +32,7 @@ import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.console.Finding;
 import org.kingcobra.console.QueueHealth;
 import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.SubscriptionHealth;
 import org.kingcobra.console.WaitingWork;
 import org.kingcobra.court.CourtCommands.Enroll;
 import org.kingcobra.court.CourtCommands.WaitingCases;
@@ -50,6 +51,7 @@ import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
 import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
 import org.kingcobra.market.MessagingCommands.QueueBacklog;
+import org.kingcobra.market.MessagingCommands.SubscriptionLag;
 
 /** Real detections of a harness, as a replica's metrics report them. */
 class ServiceMetersTest {
@@ -90,7 +92,11 @@ class ServiceMetersTest {
                         new QueueBacklog("jobs", ClientId.AUTHORITY, /* isOfStaff= */ true, 1, 0, 0, Optional.empty()),
                         Finding.Owner.NAMED,
                         Optional.empty())),
-                List.of());
+                List.of(new SubscriptionHealth(
+                        new SubscriptionLag(
+                                "news", "", ClientId.AUTHORITY, /* isOfStaff= */ true, 1, 0, Optional.empty(), MINUTE),
+                        Finding.Owner.NAMED,
+                        Optional.of(MINUTE))));
         return ServiceHealth.of(waiting, List.of());
     }
 
