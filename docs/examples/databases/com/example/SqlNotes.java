@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.io.*;
 import java.sql.*;
 import java.util.*;
-import java.util.Properties;
 import org.kingcobra.bft.*;
 
 /** Notes and tags in H2. The commands are {@code note ID TEXT}, {@code tag ID TAG} and {@code find TAG}, which is a query too. */

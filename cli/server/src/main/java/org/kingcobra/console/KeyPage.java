@@ -40,7 +40,8 @@ record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
         Optional<Permit> permit = Lookups.find(client, new PermitOf(key)).flatMap(found -> found);
         Optional<List<AssetBalance>> accounts =
                 Lookups.find(client, new AssetsOf(key, Optional.ofNullable(parameters.get("after"))));
-        List<AssetBalance> listed = accounts.orElseGet(() -> names.amounts().hasSeveral() ? inIssuedAssets(key) : List.of());
+        List<AssetBalance> listed =
+                accounts.orElseGet(() -> names.amounts().hasSeveral() ? inIssuedAssets(key) : List.of());
         String asset = parameters.getOrDefault(
                 "asset", held(listed, permit.map(Permit::party).orElse("")));
         Amounts amounts = names.amounts().including(client, asset);

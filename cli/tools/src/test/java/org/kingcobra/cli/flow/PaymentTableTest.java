@@ -219,7 +219,8 @@ class PaymentTableTest {
         assertRefused(flow(used, "", StandardCharsets.UTF_16), "--encoding");
         String clean = flow(used, "").out();
         assertEquals(clean, flow(used, "--encoding=windows-1252", windows).out());
-        assertEquals(clean, flow(used, "--encoding=UTF-16", StandardCharsets.UTF_16).out());
+        assertEquals(
+                clean, flow(used, "--encoding=UTF-16", StandardCharsets.UTF_16).out());
         FlowCommandTest.assertHas(flow("payer,payee,amount/a,Zo\ufffd,2", ""), "volume:2,");
     }
 
