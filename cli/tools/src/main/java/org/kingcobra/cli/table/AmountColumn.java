@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -130,9 +131,7 @@ public final class AmountColumn {
         }
         meanings.forEach(
                 (mark, value) -> decimals.merge(mark, value.stripTrailingZeros().scale(), Math::max));
-        if (ambiguous.isEmpty()
-                && meanings.size() > 1
-                && meanings.get(Mark.POINT).compareTo(meanings.get(Mark.COMMA)) != 0) {
+        if (ambiguous.isEmpty() && new TreeSet<>(meanings.values()).size() > 1) {
             ambiguous = Optional.of("the mark in " + parts.digits + " in line " + row.line());
         }
         if (meanings.values().iterator().next().signum() != 0) {
