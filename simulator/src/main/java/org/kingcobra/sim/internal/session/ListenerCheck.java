@@ -23,6 +23,8 @@ final class ListenerCheck {
     /** The indexes that the next event may have among those of the topic. The list is empty until the first answer. */
     private List<Integer> candidates = List.of();
 
+    private boolean isClosed;
+
     ListenerCheck(EventOracle oracle, String topic) {
         this.oracle = oracle;
         this.topic = topic;
@@ -49,9 +51,14 @@ final class ListenerCheck {
         return passedOn;
     }
 
+    /** A listener that its program has closed owes no event, although a read may still be under way. */
+    void closed() {
+        isClosed = true;
+    }
+
     private void answered(Reply reply, int publishedBefore) {
         Answer<ReadEvents.Page> page = Answer.of(reply, RecordCodec.of(ReadEvents.Page.class));
-        if (page.isDone() && page.orThrow().outcome() == ReadEvents.Outcome.CAUGHT_UP) {
+        if (!isClosed && page.isDone() && page.orThrow().outcome() == ReadEvents.Outcome.CAUGHT_UP) {
             keep(beyondDeleted().filter(next -> next >= publishedBefore).toList(), "has missed an event");
         }
     }

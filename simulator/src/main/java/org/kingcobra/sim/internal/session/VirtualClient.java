@@ -103,7 +103,10 @@ final class VirtualClient implements UntypedClient {
         EventFeed.Io io = new EventFeed.Io(query -> check.reading(readEvents(query), feedTasks::add), feedTasks::add);
         EventFeed<E> feed = new EventFeed<>(this, type, subject, checked, io);
         var _ = feed.startAsync();
-        return feed;
+        return () -> {
+            check.closed();
+            feed.close();
+        };
     }
 
     private CompletableFuture<Reply> readEvents(ByteString query) {
