@@ -3,7 +3,7 @@ package org.kingcobra.market;
 import com.google.protobuf.ByteString;
 import org.kingcobra.market.MessagingCommands.Right;
 
-/** What the market asks the owner of a declared queue or topic about the current client. No other service can forge or block it. */
+/** The question that the market asks the owner of a declared queue or topic about the current client. No other service can forge or block it. */
 sealed interface ConsumerCheck {
     /** The client wants the records of a type, from any service. */
     record Join(String type, ByteString hashes) implements ConsumerCheck {}

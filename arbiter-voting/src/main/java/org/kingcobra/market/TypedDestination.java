@@ -11,7 +11,7 @@ import org.kingcobra.market.DeclaredDestinations.AdmitConsumer;
 import org.kingcobra.market.DeclaredDestinations.DeclareDestination;
 import org.kingcobra.market.MessagingCommands.Right;
 
-/** What {@link Jobs} and {@link ServiceTopic} have in common. It runs within their service, and calls the market. */
+/** The code that {@link Jobs} and {@link ServiceTopic} share. It runs within their service, and calls the market. */
 final class TypedDestination<T> {
     /** Encoding a record costs a step for this many bytes, as in a map. */
     private static final int BYTES_PER_STEP = 4;

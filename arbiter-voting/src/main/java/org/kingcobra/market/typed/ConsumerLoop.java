@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the logic of a worker and of a subscriber have in common: the lock, the commands in flight, and the two ways to stop.
+ * The logic that a worker and a subscriber share: the lock, the commands in flight, and the two ways to stop.
  *
  * <p>This class is thread-safe. It decides under its lock, and calls the client and the handlers outside it.
  */

@@ -6,7 +6,7 @@ package org.kingcobra.market.typed;
  * <p>Only first deliveries are evidence, because a few bad items fail again and again between successes.
  */
 final class FailureStreak {
-    /** So many first deliveries must fail without any success. */
+    /** The number of first deliveries that must fail without any success. */
     static final int FAILURES = 8;
 
     /** After this time failures count again, or a queue with only bad items would never get rid of them. */

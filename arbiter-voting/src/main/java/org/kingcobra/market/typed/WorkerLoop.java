@@ -49,7 +49,7 @@ public final class WorkerLoop extends ConsumerLoop {
     private static final int AHEAD_ITEMS_MAX = 2 * MarketLimits.BATCH_ITEMS;
     private static final int AHEAD_BYTES_MAX = 16 << 20;
 
-    /** So many handlers that ignore their interrupt are replaced. Further ones keep their places, which bounds the threads. */
+    /** The most handlers that are replaced after ignoring their interrupt. Further handlers keep their places, which bounds the threads. */
     private static final int HUNG_HANDLERS_MAX = 64;
 
     /** One delivery of an item to this worker. */

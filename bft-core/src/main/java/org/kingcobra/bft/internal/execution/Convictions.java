@@ -248,7 +248,7 @@ final class Convictions {
                         .toList();
     }
 
-    /** What a voter with this state confirms: see {@link Sanctions#confirm}. */
+    /** The confirmation that a voter with this state sends: see {@link Sanctions#confirm}. */
     ByteString confirmation() {
         List<ClientId> convicted = convictedMembers();
         return convicted.isEmpty()

@@ -72,7 +72,7 @@ public final class UpgradeRehearsal {
         return !isNetworked && group().isOfEmbeddedGroup();
     }
 
-    /** What would stop a replica, each with its remedy. */
+    /** The obstacles that would stop a replica, each with its remedy. */
     public List<String> obstacles() {
         return List.copyOf(obstacles);
     }

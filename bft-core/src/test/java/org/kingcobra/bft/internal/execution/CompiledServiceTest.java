@@ -62,7 +62,7 @@ class CompiledServiceTest {
 
     record Run(Deed deed) implements Command<String> {}
 
-    /** What a handler does, and its answer. Without an answer, the command fails. */
+    /** A handler's action, and its answer. Without an answer, the command fails. */
     enum Deed {
         CHANGES_A_STORED_LIST("[1] [1] [1]"),
         CHANGES_A_READ_LIST("refused [1]"),

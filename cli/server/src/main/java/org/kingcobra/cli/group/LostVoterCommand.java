@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
                         + " the host of each waiting replica, as a user who may write to its data folder. First make sure that"
                         + " the folders are neither copies nor the wrong volumes: commands that only that voter holds are lost.")
 public final class LostVoterCommand extends Subcommand {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(paramLabel = "ID", arity = "1..*", description = "the id of each lost voter")
     private List<Integer> voters = List.of();
@@ -92,8 +92,8 @@ public final class LostVoterCommand extends Subcommand {
             return false;
         }
         for (int voter : voters.stream().distinct().toList()) {
-            if (!LostVoters.declare(folder, voter, PATIENCE)) {
-                warn(replica + " has not answered within " + PATIENCE.toSeconds() + " s: start it, and try again");
+            if (!LostVoters.declare(folder, voter, TIMEOUT)) {
+                warn(replica + " has not answered within " + TIMEOUT.toSeconds() + " s: start it, and try again");
                 return false;
             }
             show(SafeText.line(replica + " no longer waits for voter " + voter));

@@ -91,7 +91,7 @@ final class PaymentTable {
         return BigDecimal.valueOf(1, decimals).toPlainString();
     }
 
-    /** What the report says about the table, once it is read. */
+    /** The report's figures about the table, once it is read. */
     Map<String, Object> figures() {
         Map<String, Object> figures = new LinkedHashMap<>();
         if (decimals > 0) {

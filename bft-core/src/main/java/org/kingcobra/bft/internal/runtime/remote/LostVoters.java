@@ -184,11 +184,11 @@ public final class LostVoters {
      *
      * @return whether the replica has taken the declaration in time. Otherwise it is withdrawn
      */
-    public static boolean declare(Path data, int voter, Duration patience) throws IOException, InterruptedException {
+    public static boolean declare(Path data, int voter, Duration timeout) throws IOException, InterruptedException {
         Path awaits = data.resolve(BootFile.FOLDER).resolve(AWAITS + voter);
         Path lost = awaits.resolveSibling(LOST + voter);
         Files.move(awaits, lost);
-        for (long left = patience.dividedBy(POLL); left > 0 && Files.exists(lost); left--) {
+        for (long left = timeout.dividedBy(POLL); left > 0 && Files.exists(lost); left--) {
             Thread.sleep(POLL);
         }
         try {

@@ -41,7 +41,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.testing.LoopbackGroup;
 
-/** What a group does when its databases throw, or forget to report a change. */
+/** The behavior of a group when its databases throw, or forget to report a change. */
 class DatabaseFailuresIT {
     private static final List<Integer> ALL = List.of(0, 1, 2, 3);
 
