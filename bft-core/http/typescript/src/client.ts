@@ -1,4 +1,4 @@
-// A client that signs with its own key, and believes only receipts (docs/how-to/serve-end-users.md).
+// A client that signs with its own key, and believes only receipts (docs/how-to/call-from-typescript.md).
 import type { AnswerOf, EventOf, Events, RequestOf, Requests } from "./api.js";
 import { type Bytes, fromHex, hex, long, sha256, sized, textOf } from "./bytes.js";
 import { type Type, decode, encode, record } from "./codec.js";

@@ -60,7 +60,7 @@ public enum CoreStatus implements Status {
     NOT_READABLE(15),
     /**
      * The command or query exceeds the work that one client may cause in a batch: 2,097,152 steps, or about 10,000 small
-     * writes. Split it into chunks, as docs/how-to/use-timers.md shows.
+     * writes. Split it into chunks, as docs/how-to/run-bulk-jobs.md shows.
      */
     TOO_MUCH_WORK(16),
     /** The operation is administrative, and the caller's key is not part of the group's current authority. */

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /**
  * A {@link StateMachine} that owns its storage, such as an embedded RocksDB, H2 or SQLite database. Its snapshots are
  * streams, so its state may exceed the heap. Start it with {@link Mount#of(Class, Factory)}. See
- * docs/how-to/port-an-application.md.
+ * docs/how-to/use-a-state-machine.md.
  *
  * <p><b>The database is working memory.</b> The library's checkpoint and log are the truth. Each instance begins with an
  * empty folder, is restored from the last checkpoint, and then executes the later commands. So the database needs neither

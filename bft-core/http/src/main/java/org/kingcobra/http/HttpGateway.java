@@ -240,7 +240,7 @@ public final class HttpGateway implements AutoCloseable {
 
         /**
          * Sets whether the gateway runs in relay mode, in which it only forwards requests that callers have signed. No
-         * caller can then act with the gateway's key. See docs/how-to/serve-end-users.md.
+         * caller can then act with the gateway's key. See docs/how-to/call-from-typescript.md.
          *
          * @param onlyRelays {@code true} for relay mode; the default is {@code false}
          * @return this builder

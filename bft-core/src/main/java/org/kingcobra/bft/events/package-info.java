@@ -6,7 +6,7 @@
  * resume from that position to get exactly-once processing.
  *
  * <p>The service must be configured to retain its events. A follower that falls behind the retention gets a
- * {@link PositionLostException} instead of silently skipping events. See {@code docs/how-to/write-a-client.md}.
+ * {@link PositionLostException} instead of silently skipping events. See {@code docs/how-to/use-events.md}.
  */
 @NullMarked
 package org.kingcobra.bft.events;

@@ -41,9 +41,9 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.UnreliableNetwork;
 import org.kingcobra.testing.ShareOfTries;
 
-/** The code of docs/how-to/use-timers.md. */
+/** The code of docs/how-to/run-bulk-jobs.md. */
 class BulkWorkTest {
-    private static final String PAGE = "docs/how-to/use-timers.md";
+    private static final String PAGE = "docs/how-to/run-bulk-jobs.md";
 
     // guide
     static final int CHUNK_ROWS = 1_000;
@@ -135,7 +135,6 @@ class BulkWorkTest {
     }
     // end
 
-    // guide
     public record ScheduleInterest() implements Command<Done> {}
 
     public record UnfinishedNights() implements Query<Integer> {}
@@ -185,7 +184,6 @@ class BulkWorkTest {
             }
         }
     }
-    // end
 
     private static final Instant NOON = Instant.parse("2030-01-15T11:00:00Z");
     private static final int ROWS = 2 * CHUNK_ROWS + 500;
@@ -294,6 +292,6 @@ class BulkWorkTest {
     void theGuideShowsThisCode() throws IOException {
         String page = Files.readString(Path.of("../..", PAGE));
 
-        ClientCodeTest.assertShowsCode(page.substring(page.indexOf("\n## Bulk work")), BulkWorkTest.class);
+        ClientCodeTest.assertShowsCode(page, BulkWorkTest.class);
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The ports to RocksDB and H2 work as their guide says, and their tests find the usual mistakes of a port. */
 class DatabaseExamplesIT {
     private static final Path SOURCES = Path.of("../../docs/examples/databases/com/example");
-    private static final Path GUIDE = Path.of("../../docs/how-to/port-an-application.md");
+    private static final Path GUIDE = Path.of("../../docs/how-to/use-a-state-machine.md");
 
     private final Path folder;
 
@@ -76,8 +76,9 @@ class DatabaseExamplesIT {
         for (Path file : MoreFiles.listFiles(SOURCES)) {
             sources.append(Files.readString(file).replaceAll("\\s", ""));
         }
+        String guide = Files.readString(GUIDE);
         List<String> blocks = Pattern.compile("(?s)```java\n(.*?)```")
-                .matcher(Files.readString(GUIDE))
+                .matcher(guide.substring(guide.indexOf("\n## Keep the state in a database\n")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

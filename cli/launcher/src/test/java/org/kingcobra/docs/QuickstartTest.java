@@ -118,7 +118,7 @@ class QuickstartTest {
 
     @Test
     void theDocumentsShowThisCode() throws IOException {
-        assertShown("state machine", "../../docs/how-to/write-a-service.md");
+        assertShown("state machine", "../../docs/how-to/use-a-state-machine.md");
     }
 
     private static void assertShown(String part, String document) throws IOException {

@@ -25,17 +25,33 @@ class StableApiTest {
     private static final Path DOCS = Path.of("../../docs");
 
     /** In the pages, these are a record of the inventory example and an annotation of Bean Validation. */
-    private static final String NAMESAKES = "new Stock\\(|Stock\\(free=|@Size\\b";
+    private static final String NAMESAKES = "new Stock\\(|Stock\\(free=|Command<Stock>|@Size\\b";
+
+    /** Applications also start from these pages, although the index does not list them under "Embed". */
+    private static final List<String> FURTHER_PAGES = List.of(
+            "../README.md",
+            "reference/supported-types.md",
+            "tutorial/test-with-faults.md",
+            "how-to/test-a-service.md",
+            "how-to/use-events.md",
+            "how-to/use-the-ledger.md",
+            "how-to/serve-end-users.md",
+            "how-to/call-from-typescript.md",
+            "how-to/call-over-http.md",
+            "tutorial/four-parties.md",
+            "how-to/deploy.md",
+            "how-to/deploy-on-kubernetes.md");
 
     @Test
     void theStartingPagesUseOnlyStableTypes() throws IOException {
         List<String> unstable = types("may-change").stream()
                 .map(name -> name.substring(name.lastIndexOf('.') + 1))
                 .toList();
-        List<String> pages = new ArrayList<>(List.of("../README.md"));
-        matches("(?m)^\\d+\\. .*?\\]\\((.*?\\.md)", Files.readString(DOCS.resolve("README.md")))
+        List<String> pages = new ArrayList<>(FURTHER_PAGES);
+        String index = Files.readString(DOCS.resolve("README.md"));
+        matches("(?m)^\\d+\\. .*?\\]\\((.*?\\.md)", index.substring(0, index.indexOf("\n## Test\n")))
                 .forEach(link -> pages.add(link.group(1)));
-        assertEquals(13, pages.size(), "expected README and the twelve numbered pages of docs/README.md");
+        assertEquals(9, pages.size() - FURTHER_PAGES.size(), "expected the nine pages on embedding");
         Set<String> used = new TreeSet<>();
         for (String page : pages) {
             matches("(?s)```.*?```|`[^`\n]+`", Files.readString(DOCS.resolve(page)))
@@ -46,7 +62,10 @@ class StableApiTest {
                     .filter(unstable::contains)
                     .forEach(type -> used.add(page + ": " + type));
         }
-        assertEquals(Set.of(), used, "Make these types stable, or move their use to another page.");
+        assertEquals(
+                Set.of("how-to/run-an-embedded-group.md: Backups"), // That page says that the type may change.
+                used,
+                "Make these types stable, or move their use to another page.");
     }
 
     @Test

@@ -106,9 +106,7 @@ class DeterminismCheckTest {
             finder = "the check";
         }
         List<String> rows = Files.readAllLines(Path.of("../docs/reference/determinism.md")).stream()
-                .dropWhile(line -> !line.startsWith("|---"))
-                .skip(1)
-                .takeWhile(line -> !line.isEmpty())
+                .filter(line -> line.matches(".* \\| (the check|the simulator|the replicas|nothing) \\|"))
                 .toList();
         assertEquals(25, rows.size(), "expected a case for each row");
         assertContains(

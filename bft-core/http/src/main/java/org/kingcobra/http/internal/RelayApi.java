@@ -43,7 +43,7 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.ApiSchema;
 
 /**
- * Relays envelopes that callers have signed, and returns their receipts (docs/how-to/serve-end-users.md). It signs
+ * Relays envelopes that callers have signed, and returns their receipts (docs/how-to/call-from-typescript.md). It signs
  * nothing for a caller, so it needs no token and serves any web page.
  */
 public final class RelayApi extends GatewayApi {

@@ -50,7 +50,7 @@ public enum CoreReason implements Reason {
     NO_HANDLER_FOR_INVALID_NAME("no active service handles this name"),
     WORK_LIMIT(
             "one command, query or timer may take at most {0} steps of work, which is about 10,000 small writes or a scan"
-                    + " of 50,000 small entries: split the work into chunks, as docs/how-to/use-timers.md shows"),
+                    + " of 50,000 small entries: split the work into chunks, as docs/how-to/run-bulk-jobs.md shows"),
 
     // Storage and events
     COMMAND_NOT_PUBLIC("customers cannot send {0}, because its handler has not asked who calls: check call.client(),"

@@ -67,7 +67,7 @@ public final class MachineFailure extends VirtualMachineError {
         super(
                 "the state machine " + call.problem + " (" + cause + "). Nothing is signed for that, and the files are"
                         + " kept. Check the disk, and start again. If the host is not at fault, " + call.remedy
-                        + ". See docs/how-to/port-an-application.md#handle-failures",
+                        + ". See docs/how-to/use-a-state-machine.md#handle-failures",
                 cause);
         this.call = call;
     }

@@ -19,7 +19,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Shape;
 
 /**
- * The constraints of Bean Validation within one command or query (docs/how-to/write-a-service.md).
+ * The constraints of Bean Validation within one command or query (docs/reference/supported-types.md).
  *
  * <p>A check visits each decoded value once, so the limits and the charge of decoding bound it too. It is charged no steps of its
  * own. A new constraint therefore changes nothing for the requests that satisfy it, not even in a replay.
