@@ -1,4 +1,4 @@
-# One release runs one replica, and names its objects after itself. docs/how-to/deploy.md has the steps.
+# One release runs one replica, and names its objects after itself. docs/how-to/deploy-on-kubernetes.md has the steps.
 # A Secret with keys holds NAME.p12, and their password under "password".
 
 # Replaces the release's name in the names of all objects. In an umbrella chart, the default is RELEASE-ALIAS.

@@ -10,7 +10,7 @@ spec:
   # Never scale it up: two processes with one key are a faulty replica.
   replicas: 1
   # With the default policy, a pod that is not ready would block the update that fixes it.
-  # Kubernetes 1.35.0 to 1.35.3 block it even so, which is why the steps in docs/how-to/deploy.md delete an outdated pod.
+  # Kubernetes 1.35.0 to 1.35.3 block it even so, which is why the steps in docs/how-to/deploy-on-kubernetes.md delete an outdated pod.
   podManagementPolicy: Parallel
   selector:
     matchLabels:

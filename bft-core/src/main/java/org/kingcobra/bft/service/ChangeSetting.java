@@ -30,7 +30,7 @@ public record ChangeSetting(String name, String value) {
     /** The group's own setting: how its parties divide the storage, such as {@code acme:3,bolt:1}. See docs/explanation/parties.md. */
     public static final String STORAGE_WEIGHTS = "storageWeights";
 
-    /** The group's own setting: the Java feature release of its replicas, such as 17. See docs/how-to/release-a-change.md. */
+    /** The group's own setting: the Java feature release of its replicas, such as 17. See docs/how-to/upgrade-kingcobra.md. */
     public static final String JAVA_RELEASE = "javaRelease";
 
     /** The group's own setting: the release of KingCobra that its replicas run. See docs/how-to/upgrade-kingcobra.md. */

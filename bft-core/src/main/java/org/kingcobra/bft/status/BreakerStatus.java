@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One replica's view of the circuit breakers (docs/how-to/release-a-change.md).
+ * One replica's view of the circuit breakers (docs/how-to/handle-an-incident.md).
  *
  * @param open the newest {@value #LISTED_MAX} open breakers, oldest first
  * @param vote the breaker for which the replica has voted. It does not execute that batch until the group has decided

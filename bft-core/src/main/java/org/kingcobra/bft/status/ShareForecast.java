@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.OptionalDouble;
 
 /**
- * When a share of the storage will be full, if it keeps its present growth (docs/explanation/parties.md). The group measures
+ * When a share of the storage will be full, if it keeps its present growth (docs/how-to/size-a-group.md). The group measures
  * that growth in its replicated state, so all replicas report the same forecast.
  *
  * @param share a party's name, {@link #AUTHORITY}, {@link #OWNER} or {@link #OPEN_GROUP}

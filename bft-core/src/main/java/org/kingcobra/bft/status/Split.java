@@ -33,7 +33,7 @@ public record Split(long batch, boolean isExact, boolean isOfStates, List<List<I
     }
 
     /** The page to which every message about a split points. */
-    public static final String PAGE = "docs/how-to/recover.md";
+    public static final String PAGE = "docs/how-to/handle-an-incident.md";
 
     /**
      * The first eight bytes of some of a replica's digests, by batch.

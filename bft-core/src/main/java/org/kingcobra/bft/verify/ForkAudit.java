@@ -13,7 +13,7 @@ import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * The result of auditing replicas' folders for a fork, which takes more than f faulty replicas
- * (docs/how-to/recover.md).
+ * (docs/how-to/handle-an-incident.md).
  *
  * <pre>{@code
  * ForkAudit audit = ForkAudit.of(folders, config.chain());

@@ -40,7 +40,7 @@ import tools.jackson.databind.type.LogicalType;
 @Tag("full")
 class DeploymentTest {
     private static final Path FOLDER = Path.of("../../docs/deploy");
-    private static final String PAGE = "../how-to/deploy.md";
+    private static final String PAGE = "../how-to/deploy-on-kubernetes.md";
 
     /** The model keeps unknown fields in a map, unless it is told otherwise. */
     private static final ObjectMapper STRICT = JsonMapper.builder()

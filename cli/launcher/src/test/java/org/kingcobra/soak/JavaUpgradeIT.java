@@ -55,7 +55,7 @@ import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.Programs;
 
-/** Four processes move from this JVM's Java release to a later one, as docs/how-to/release-a-change.md describes. */
+/** Four processes move from this JVM's Java release to a later one, as docs/how-to/upgrade-kingcobra.md describes. */
 @Tag("nightly") // It starts about twenty JVMs.
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)

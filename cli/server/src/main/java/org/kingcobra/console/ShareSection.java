@@ -78,7 +78,7 @@ public record ShareSection(List<ShareForecast> shares, boolean hasLedger, boolea
                 + (isMarketLargest
                         ? ". The market stores most, so also drain its queues, or use market.SetRetention on its topics"
                         : "")
-                + ". See docs/how-to/change-a-group.md.";
+                + ". See docs/how-to/size-a-group.md.";
     }
 
     private static String outlook(ShareForecast share) {

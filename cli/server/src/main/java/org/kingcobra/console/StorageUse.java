@@ -85,7 +85,7 @@ public record StorageUse(Map<String, Usage> stores, List<String> lines, List<Fin
                 if (median.percent() >= SERVICE_PERCENT && median.capacityBytes() < forecastBytes) {
                     String reason =
                             name + ": " + median.percent() + " % full, and a single client can use only about half"
-                                    + " of the capacity. See docs/explanation/performance.md.";
+                                    + " of the capacity. See docs/how-to/size-a-group.md.";
                     found.add(Finding.about(Kind.FILLING_STORE, name, reason));
                 }
             }

@@ -43,10 +43,10 @@ class ShareSectionTest {
                         "share (authority): 110 % of 10.0 MiB, full",
                         "The share of acme will be full in 20 days. A full share refuses new payments and other data. With"
                                 + " 'kingcobra govern set', raise storedMebibytesMax or the party's weight in storageWeights,"
-                                + " or shorten paymentRetention. See docs/how-to/change-a-group.md.",
+                                + " or shorten paymentRetention. See docs/how-to/size-a-group.md.",
                         "The authority's share is full. A full share refuses new payments and other data. With 'kingcobra"
                                 + " govern set', raise storedMebibytesMax, or shorten paymentRetention. See"
-                                + " docs/how-to/change-a-group.md."),
+                                + " docs/how-to/size-a-group.md."),
                 Stream.concat(
                                 section.lines().stream(),
                                 section.findings().stream().map(Finding::reason))

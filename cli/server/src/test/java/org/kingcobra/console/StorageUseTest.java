@@ -46,7 +46,7 @@ class StorageUseTest {
                         "stored: orders 50 % of 8 GiB",
                         "disks: replica 3 90 % of 10 GiB",
                         "replica 3: its disk is 90 % full. Enlarge it.",
-                        "orders: 50 % full, and a single client can use only about half of the capacity. See docs/explanation/performance.md."),
+                        "orders: 50 % full, and a single client can use only about half of the capacity. See docs/how-to/size-a-group.md."),
                 lines(reports, id -> id < 4, /* isForecast= */ false));
     }
 

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Turns the reports of a replica's node into log lines and metrics. */
 record ReplicaReports(ReplicaMonitor monitor, PeerFaultLog peerLog, ProtocolLog protocolLog)
         implements ReplicaListener {
-    static final String BREAKER_PAGE = "docs/how-to/release-a-change.md";
+    static final String BREAKER_PAGE = "docs/how-to/handle-an-incident.md";
     private static final Logger LOG = LoggerFactory.getLogger(RunningReplica.class);
 
     @Override

@@ -36,7 +36,7 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.testing.LoopbackGroup;
 
-/** Follows docs/how-to/recover.md. */
+/** Follows docs/how-to/handle-an-incident.md. */
 class SplitRepairIT {
     private static final Identity ALICE = Identities.wellKnown("alice");
 

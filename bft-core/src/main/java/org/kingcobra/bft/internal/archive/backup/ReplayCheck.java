@@ -60,7 +60,7 @@ public final class ReplayCheck {
 
     /** After a refusal: the page with the steps. */
     public String page() {
-        return needsOtherKingCobra() ? Release.PAGE : "docs/how-to/release-a-change.md";
+        return Release.PAGE;
     }
 
     /** After a refusal: the reason. It says what to do, unless the replay {@link #isAtChange}. */

@@ -66,7 +66,7 @@ final class ReleaseCheck {
                         + Release.PAGE
                 : "javaRelease is " + active.java() + ", but this replica runs Java " + own.java()
                         + ". Its files are kept: start it with Java " + active.java()
-                        + ". See docs/how-to/release-a-change.md";
+                        + ". See docs/how-to/upgrade-kingcobra.md";
         throw new IncompatibleServicesException(
                 "after batch " + executor.state().sequence() + ", the group's " + remedy, /* lacksVersion= */ false);
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.status.ShareForecast;
 
-/** The bounds of docs/explanation/parties.md. Times are in seconds. */
+/** The bounds of docs/how-to/size-a-group.md. Times are in seconds. */
 class GrowthSamplesTest {
     private static final long CAPACITY = 1_000_000_000;
     private static final long HOUR = 3_600;
