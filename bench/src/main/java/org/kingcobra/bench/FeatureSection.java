@@ -5,6 +5,7 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.compare.BenchJvm;
@@ -43,13 +44,13 @@ final class FeatureSection {
         List<FeatureRow> chosen = FeatureRow.all()
                 .filter(row -> row.selectors().stream().anyMatch(benchRun::wants))
                 .toList();
-        String libraries = chosen.stream().anyMatch(row -> row.door().needsLibraries())
-                ? File.pathSeparator + ClassPaths.doors(settings.notices())
-                : "";
+        UnaryOperator<String> withLibraries = chosen.stream().anyMatch(row -> row.door().needsLibraries())
+                ? build -> ClassPaths.withDoors(build, settings.notices())
+                : UnaryOperator.identity();
         List<BenchRow> rows = new ArrayList<>();
-        try (BenchJvm own = start(ClassPaths.own() + libraries);
+        try (BenchJvm own = start(withLibraries.apply(ClassPaths.own()));
                 BenchJvm other =
-                        settings.other().map(path -> start(path + libraries)).orElse(null)) {
+                        settings.other().map(withLibraries).map(FeatureSection::start).orElse(null)) {
             List<BenchJvm> jvms = other == null ? List.of(own) : List.of(own, other);
             for (DoorKind door :
                     chosen.stream().map(FeatureRow::door).distinct().toList()) {

@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -75,17 +76,21 @@ public final class ClassPaths {
 
     /** The checkout in which a class was built. */
     public static Path checkoutOf(Class<?> type) {
-        return Stream.iterate(locationOf(type), Objects::nonNull, Path::getParent)
-                .filter(folder -> Files.exists(folder.resolve(PEERS + "/pom.xml")))
-                .findFirst()
+        return checkoutAround(locationOf(type))
                 .orElseThrow(() ->
                         new LoadFailedException("the sources are missing: run './kingcobra bench' in a checkout"));
+    }
+
+    private static Optional<Path> checkoutAround(Path file) {
+        return Stream.iterate(file.toAbsolutePath(), Objects::nonNull, Path::getParent)
+                .filter(folder -> Files.exists(folder.resolve(PEERS + "/pom.xml")))
+                .findFirst();
     }
 
     /** Ratis, SOFAJRaft and ActiveMQ, without our library. Builds {@code bench/peers} first if its sources have changed. */
     public static String peers(Consumer<String> notices) {
         return Stream.of(
-                        built(List.of(PEERS), "target", List.of("-f", PEERS), notices),
+                        built(checkoutOf(ClassPaths.class), List.of(PEERS), "target", List.of("-f", PEERS), notices),
                         locationOf(Histogram.class),
                         locationOf(DB.class),
                         locationOf(Throwables.class))
@@ -93,9 +98,30 @@ public final class ClassPaths {
                 .collect(joining(File.pathSeparator));
     }
 
-    /** The adapters in {@code bench/doors} with their libraries, to follow the class path of a build. */
-    public static String doors(Consumer<String> notices) {
+    /**
+     * Adds the adapters in {@code bench/doors} and their libraries to the class path of a build. The adapters belong to the
+     * harness, so they come from this build. The Spring Boot starter is measured, so it comes from the given build.
+     */
+    public static String withDoors(String build, Consumer<String> notices) {
+        String own = doors(checkoutOf(ClassPaths.class), notices);
+        String adapters = firstEntry(own).toString();
+        return String.join(File.pathSeparator, build, adapters, doors(checkoutWithDoors(build), notices));
+    }
+
+    /** The checkout of a build's class path. A build from before {@code bench/doors} gets the starter of this checkout. */
+    static Path checkoutWithDoors(String build) {
+        return checkoutAround(firstEntry(build))
+                .filter(checkout -> Files.exists(checkout.resolve(DOORS)))
+                .orElseGet(() -> checkoutOf(ClassPaths.class));
+    }
+
+    private static Path firstEntry(String classPath) {
+        return Path.of(Splitter.on(File.pathSeparator).splitToList(classPath).getFirst());
+    }
+
+    private static String doors(Path checkout, Consumer<String> notices) {
         return built(
+                checkout,
                 List.of(DOORS, "bft-core/spring-boot"),
                 "target/quick",
                 List.of("-Pquick,doors", "-pl", DOORS, "-am"),
@@ -103,8 +129,7 @@ public final class ClassPaths {
     }
 
     /** The class path of the first module, which is built again after a change to any of the modules. */
-    private static String built(List<String> modules, String output, List<String> options, Consumer<String> notices) {
-        Path checkout = checkoutOf(ClassPaths.class);
+    private static String built(Path checkout, List<String> modules, String output, List<String> options, Consumer<String> notices) {
         String module = modules.getFirst();
         Path target = checkout.resolve(module).resolve(output);
         Path jars = target.resolve(Path.of(module).getFileName() + ".classpath");
