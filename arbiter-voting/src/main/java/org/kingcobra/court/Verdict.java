@@ -177,10 +177,11 @@ public record Verdict(
      * @return proof, statistical evidence, or testimony for a case
      */
     public EvidenceClass evidenceClass() {
-        if (ground instanceof Proof) {
-            return EvidenceClass.PROOF;
-        }
-        return ground instanceof Alarm ? EvidenceClass.STATISTICAL : EvidenceClass.TESTIMONY;
+        return switch (ground) {
+            case Proof _ -> EvidenceClass.PROOF;
+            case Alarm _ -> EvidenceClass.STATISTICAL;
+            case Decision _ -> EvidenceClass.TESTIMONY;
+        };
     }
 
     /**
@@ -225,18 +226,17 @@ public record Verdict(
      * @return English text that may quote untrusted clients
      */
     public String explanation() {
-        if (ground instanceof Proof proof) {
-            return "Proof of " + offense + ": " + Statuses.render(proof.subject) + ". "
-                    + (proof.forfeited > 0
-                            ? "The bond of " + proof.forfeited + " is forfeited."
-                            : "There is no bond to take.")
-                    + (proof.compensation > 0 ? " The victim gets " + proof.compensation + "." : "");
-        } else if (ground instanceof Alarm alarm) {
-            return "Statistical alarm for " + offense + ": " + Statuses.render(alarm.observed)
-                    + ". An honest key raises such an alarm at most once in 2^" + alarm.thresholdBits
-                    + " observations. The premise is that " + Statuses.render(alarm.premise) + ".";
-        }
-        return explanation((Decision) ground);
+        return switch (ground) {
+            case Proof(var subject, var _, long forfeited, long compensation) ->
+                "Proof of " + offense + ": " + Statuses.render(subject) + ". "
+                        + (forfeited > 0 ? "The bond of " + forfeited + " is forfeited." : "There is no bond to take.")
+                        + (compensation > 0 ? " The victim gets " + compensation + "." : "");
+            case Alarm(int thresholdBits, var observed, var premise) ->
+                "Statistical alarm for " + offense + ": " + Statuses.render(observed)
+                        + ". An honest key raises such an alarm at most once in 2^" + thresholdBits
+                        + " observations. The premise is that " + Statuses.render(premise) + ".";
+            case Decision decision -> explanation(decision);
+        };
     }
 
     private String explanation(Decision decision) {

@@ -97,10 +97,11 @@ final class Rights {
     }
 
     private static boolean isKnown(Grantee grantee, Invocation call) {
-        if (grantee instanceof Grantee.PartyStaff staff) {
-            return call.parties().containsKey(staff.party());
-        }
-        return !(grantee instanceof Grantee.OneClient one) || call.isKnown(one.client());
+        return switch (grantee) {
+            case Grantee.PartyStaff(var party) -> call.parties().containsKey(party);
+            case Grantee.OneClient(var client) -> call.isKnown(client);
+            case Grantee.Everybody _ -> true;
+        };
     }
 
     private GrantKey key(String name, Right right, Grantee grantee) {

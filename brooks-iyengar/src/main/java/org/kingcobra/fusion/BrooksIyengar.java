@@ -138,6 +138,7 @@ public final class BrooksIyengar {
 
         /** Sorts a report into the columns, the count of missing reports, or the proven faults. */
         private void file(int sensor, SensorReport report) {
+            // This runs for each sensor of each round, and a type switch is slower.
             if (report instanceof SensorReport.Reading reading) {
                 lows[present] = reading.interval().lo();
                 highs[present] = reading.interval().hi();

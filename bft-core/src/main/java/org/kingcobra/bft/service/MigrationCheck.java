@@ -114,10 +114,10 @@ final class MigrationCheck {
     private static Set<Class<?>> recordsIn(List<Shape> shapes) {
         Set<Class<?>> records = new LinkedHashSet<>();
         for (Shape shape : shapes) {
-            if (shape instanceof Shape.Struct struct && struct.type().isRecord() && !struct.isBox()) {
-                records.add(struct.type());
-            } else if (shape instanceof Shape.Generated message) {
-                records.add(message.prototype().getClass());
+            switch (shape) {
+                case Shape.Struct struct when struct.type().isRecord() && !struct.isBox() -> records.add(struct.type());
+                case Shape.Generated(var prototype) -> records.add(prototype.getClass());
+                default -> {}
             }
         }
         return records;

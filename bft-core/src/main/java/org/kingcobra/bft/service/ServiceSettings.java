@@ -47,27 +47,30 @@ final class ServiceSettings {
     }
 
     private static Digest hashOf(Object value, int version) {
-        if (value instanceof Optional<?> optional) {
-            return hashOf(optional.stream().toList(), version);
-        } else if (value instanceof Integer || value instanceof Short || value instanceof Byte) {
-            return hashOf(((Number) value).longValue(), version); // A later version may widen it.
-        } else if (value instanceof Map<?, ?> map) {
-            return hashOf(map.entrySet(), version);
-        } else if (value instanceof Map.Entry<?, ?> entry) {
-            return hashOf(List.of(entry.getKey(), entry.getValue()), version);
-        } else if (value instanceof Set<?> set) {
-            return hashOf(
-                    set.stream()
-                            .map(each -> hashOf(each, version).bytes())
-                            .sorted(ByteString.unsignedLexicographicalComparator())
-                            .toList(),
-                    version);
-        } else if (value instanceof List<?> list) {
-            Digest.Hasher hasher = Digest.hasher();
-            list.forEach(each -> hasher.add(hashOf(each, version)));
-            return hasher.digest();
-        }
-        Object plain = value instanceof ByteString bytes ? Digest.of(bytes) : value;
+        return switch (value) {
+            case Optional<?> optional -> hashOf(optional.stream().toList(), version);
+            // A later version may widen it.
+            case Integer _, Short _, Byte _ -> hashOf(((Number) value).longValue(), version);
+            case Map<?, ?> map -> hashOf(map.entrySet(), version);
+            case Map.Entry<?, ?> entry -> hashOf(List.of(entry.getKey(), entry.getValue()), version);
+            case Set<?> set ->
+                hashOf(
+                        set.stream()
+                                .map(each -> hashOf(each, version).bytes())
+                                .sorted(ByteString.unsignedLexicographicalComparator())
+                                .toList(),
+                        version);
+            case List<?> list -> {
+                Digest.Hasher hasher = Digest.hasher();
+                list.forEach(each -> hasher.add(hashOf(each, version)));
+                yield hasher.digest();
+            }
+            case ByteString bytes -> hashOfEncoding(Digest.of(bytes), version);
+            default -> hashOfEncoding(value, version);
+        };
+    }
+
+    private static Digest hashOfEncoding(Object plain, int version) {
         RecordCodec<Object> codec = RecordCodec.ofValue(plain);
         return Digest.hasher()
                 .addSized(ByteString.copyFromUtf8(codec.name()))

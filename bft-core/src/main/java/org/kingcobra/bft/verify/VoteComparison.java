@@ -246,11 +246,13 @@ final class VoteComparison {
     /** The WRITEs and ACCEPTs of a record, also those within STOPDATAs. A replica's own ACCEPT comes as a certificate of one. */
     private void forEachCertificate(LogRecord entry, Consumer<Certificate> consumer) {
         List<Certificate> found = new ArrayList<>(2);
-        if (entry instanceof LogRecord.Decided decided) {
-            found.add(decided.decision());
-        } else if (entry instanceof LogRecord.Accepted accepted) {
-            found.add(accepted.lock());
-            found.add(Certificate.of(List.of(accepted.accept())));
+        switch (entry) {
+            case LogRecord.Decided decided -> found.add(decided.decision());
+            case LogRecord.Accepted(var accept, var lock) -> {
+                found.add(lock);
+                found.add(Certificate.of(List.of(accept)));
+            }
+            default -> {}
         }
         for (SignedStopData data : stopData(entry)) {
             MessageCodec.decodeStopData(data.body())

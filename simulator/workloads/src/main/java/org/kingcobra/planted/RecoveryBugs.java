@@ -16,20 +16,20 @@ final class RecoveryBugs {
                 bug(
                         "write-forgotten-at-restart",
                         "after a restart a replica has forgotten its WRITEs",
-                        new Edit(ORDER + "ConsensusLog", "instance.recallWrite(wrote.write());", "")),
+                        new Edit(ORDER + "ConsensusLog", "instance.recallWrite(write);", "")),
                 bug(
                         "lock-forgotten-at-restart",
                         "after a restart a replica has forgotten its ACCEPTs",
                         new Edit(
                                 ORDER + "ConsensusLog",
-                                ".ifPresent(instance -> instance.recallAccept(accepted.accept(), accepted.lock()));",
+                                ".ifPresent(instance -> instance.recallAccept(accept, lock));",
                                 ".isPresent();")),
                 bug(
                         "stop-forgotten-at-restart",
                         "after a restart a replica votes in a regency that it had stopped",
                         new Edit(
                                 ORDER + "RegencyHistory",
-                                "stops.merge(stopped.stop().slot().membership(), stopped.stop(), RegencyHistory::later);",
+                                "stops.merge(stop.slot().membership(), stop, RegencyHistory::later);",
                                 "")),
                 bug(
                         "leads-again-after-restart",

@@ -230,50 +230,60 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
         }
 
         private int index(Shape shape, int version) {
-            if (FieldChanges.described(shape) instanceof Scalar scalar) {
-                return scalar(Form.valueOf(scalar.name()));
-            } else if (shape instanceof Converted converted) {
-                String name = converted.type().getSimpleName();
-                return scalar(
-                        name.equals("UUID")
-                                ? Form.UUID
-                                : Form.valueOf(CaseFormat.UPPER_CAMEL.to(CaseFormat.UPPER_UNDERSCORE, name)));
-            } else if (shape instanceof Generated generated) {
-                return index(generated.prototype().getDescriptorForType());
-            }
-            String key = identity(shape, new ArrayList<>()) + " " + lastChange(shape, version);
-            if (shape instanceof Enumeration enumeration) {
-                return index(
-                        key,
-                        Form.ENUM,
-                        enumeration.name(),
-                        "",
-                        () -> IntStream.range(0, enumeration.constants().size())
-                                .mapToObj(i -> new Member(
-                                        enumeration.constants().get(i).name(),
-                                        i,
-                                        Label.ONE,
-                                        types.size() - 1,
-                                        enumeration.since().get(i)))
-                                .filter(constant -> constant.since() <= version)
-                                .toList());
-            } else if (shape instanceof Union union) {
-                return index(
-                        key,
-                        Form.UNION,
-                        union.name(),
-                        "",
-                        () -> union.cases().stream()
-                                .filter(each -> each.since() <= version)
-                                .map(each -> new Member(
-                                        each.name(),
-                                        each.number(),
-                                        Label.OPTIONAL,
-                                        index(each.shape(), version),
-                                        each.since()))
-                                .toList());
-            }
-            return struct(key, (Struct) shape, version);
+            return switch (FieldChanges.described(shape)) {
+                case Scalar scalar -> scalar(Form.valueOf(scalar.name()));
+                case Converted converted -> scalar(formOf(converted));
+                case Generated(var prototype) -> index(prototype.getDescriptorForType());
+                case Enumeration enumeration -> enumeration(key(enumeration, version), enumeration, version);
+                case Union union -> union(key(union, version), union, version);
+                case Struct struct -> struct(key(struct, version), struct, version);
+                case ListOf _, OptionalOf _ -> throw new IllegalArgumentException("expected an element, got " + shape);
+            };
+        }
+
+        private static Form formOf(Converted converted) {
+            String name = converted.type().getSimpleName();
+            return name.equals("UUID")
+                    ? Form.UUID
+                    : Form.valueOf(CaseFormat.UPPER_CAMEL.to(CaseFormat.UPPER_UNDERSCORE, name));
+        }
+
+        private String key(Shape shape, int version) {
+            return identity(shape, new ArrayList<>()) + " " + lastChange(shape, version);
+        }
+
+        private int enumeration(String key, Enumeration enumeration, int version) {
+            return index(
+                    key,
+                    Form.ENUM,
+                    enumeration.name(),
+                    "",
+                    () -> IntStream.range(0, enumeration.constants().size())
+                            .mapToObj(i -> new Member(
+                                    enumeration.constants().get(i).name(),
+                                    i,
+                                    Label.ONE,
+                                    types.size() - 1,
+                                    enumeration.since().get(i)))
+                            .filter(constant -> constant.since() <= version)
+                            .toList());
+        }
+
+        private int union(String key, Union union, int version) {
+            return index(
+                    key,
+                    Form.UNION,
+                    union.name(),
+                    "",
+                    () -> union.cases().stream()
+                            .filter(each -> each.since() <= version)
+                            .map(each -> new Member(
+                                    each.name(),
+                                    each.number(),
+                                    Label.OPTIONAL,
+                                    index(each.shape(), version),
+                                    each.since()))
+                            .toList());
         }
 
         private int struct(String key, Struct struct, int version) {
@@ -294,43 +304,48 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
         }
 
         private static Label label(Shape shape) {
-            if (!(shape instanceof ListOf list)) {
-                return shape instanceof OptionalOf ? Label.OPTIONAL : Label.ONE;
-            } else if (!list.isMap()) {
-                return list.container() == Shape.Container.LIST ? Label.LIST : Label.SET;
-            }
-            Shape key = ((Struct) list.element()).fields().get(0).shape();
-            boolean isTime =
-                    key instanceof Struct time && (time.type() == Instant.class || time.type() == Duration.class);
-            return isTime || !Shapes.isMessage(key) ? Label.MAP : Label.PAIRS;
+            return switch (shape) {
+                case OptionalOf _ -> Label.OPTIONAL;
+                case ListOf map
+                when map.isMap() -> {
+                    Shape key = ((Struct) map.element()).fields().getFirst().shape();
+                    boolean isTime = key instanceof Struct time
+                            && (time.type() == Instant.class || time.type() == Duration.class);
+                    yield isTime || !Shapes.isMessage(key) ? Label.MAP : Label.PAIRS;
+                }
+                case ListOf list -> list.container() == Shape.Container.LIST ? Label.LIST : Label.SET;
+                default -> Label.ONE;
+            };
         }
 
         private static Shape element(Shape shape) {
-            return shape instanceof ListOf list
-                    ? list.element()
-                    : shape instanceof OptionalOf optional ? optional.element() : shape;
+            return switch (shape) {
+                case ListOf list -> list.element();
+                case OptionalOf optional -> optional.element();
+                default -> shape;
+            };
         }
 
         /** Each codec has shapes of its own. This text is equal for the shapes of one Java type. */
         private static String identity(Shape shape, List<Shape> enclosing) {
-            if (shape instanceof Struct struct) {
-                StringBuilder text = new StringBuilder(struct.type().getName() + " " + struct.name());
-                if ((struct.isBox() || struct.type().getTypeParameters().length > 0) && !enclosing.contains(struct)) {
-                    enclosing.add(struct);
-                    struct.fields()
-                            .forEach(field -> text.append("(" + identity(element(field.shape()), enclosing) + ")"));
+            return switch (FieldChanges.described(shape)) {
+                case Struct struct -> {
+                    StringBuilder text = new StringBuilder(struct.type().getName() + " " + struct.name());
+                    if ((struct.isBox() || struct.type().getTypeParameters().length > 0)
+                            && !enclosing.contains(struct)) {
+                        enclosing.add(struct);
+                        struct.fields()
+                                .forEach(field -> text.append("(" + identity(element(field.shape()), enclosing) + ")"));
+                    }
+                    yield text.toString();
                 }
-                return text.toString();
-            } else if (shape instanceof Union union) {
-                return union.type().getName();
-            } else if (shape instanceof Enumeration enumeration) {
-                return enumeration.type().getName();
-            } else if (shape instanceof Generated generated) {
-                return generated.prototype().getClass().getName();
-            }
-            return FieldChanges.described(shape) instanceof Scalar scalar
-                    ? scalar.name()
-                    : ((Converted) shape).type().getName();
+                case Union union -> union.type().getName();
+                case Enumeration enumeration -> enumeration.type().getName();
+                case Generated(var prototype) -> prototype.getClass().getName();
+                case Scalar scalar -> scalar.name();
+                case Converted converted -> converted.type().getName();
+                case ListOf _, OptionalOf _ -> throw new IllegalArgumentException("expected an element, got " + shape);
+            };
         }
 
         /** Two services may use one type at different versions. It is listed twice only if they see it differently. */

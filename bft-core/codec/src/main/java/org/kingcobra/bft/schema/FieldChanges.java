@@ -90,18 +90,23 @@ final class FieldChanges {
     }
 
     private static Shape narrowed(Shape shape, Widened mark, String where) {
-        if (shape instanceof OptionalOf optional) {
-            return new OptionalOf(narrowed(optional.element(), mark, where));
-        } else if (shape instanceof ListOf list) {
-            return new ListOf(narrowed(list.element(), mark, where), list.container(), list.order());
-        } else if (shape instanceof Struct box && box.isBox()) {
-            return Shapes.box(narrowed(box.fields().get(0).shape(), mark, where), box.type());
-        } else if (shape instanceof Struct entry && entry.type() == Map.Entry.class) {
-            return Shapes.entry(
-                    entry.fields().get(0).shape(),
-                    narrowed(entry.fields().get(1).shape(), mark, where),
-                    where);
-        }
+        return switch (shape) {
+            case OptionalOf(var element) -> new OptionalOf(narrowed(element, mark, where));
+            case ListOf(var element, var container, var order) ->
+                new ListOf(narrowed(element, mark, where), container, order);
+            case Struct box
+            when box.isBox() -> Shapes.box(narrowed(box.fields().getFirst().shape(), mark, where), box.type());
+            case Struct entry
+            when entry.type() == Map.Entry.class ->
+                Shapes.entry(
+                        entry.fields().get(0).shape(),
+                        narrowed(entry.fields().get(1).shape(), mark, where),
+                        where);
+            default -> narrowedInteger(shape, mark, where);
+        };
+    }
+
+    private static Shape narrowedInteger(Shape shape, Widened mark, String where) {
         Class<?> former = Primitives.wrap(mark.from());
         Object zero = Shape.zeroOf(shape);
         Class<?> declared = zero == null ? Void.class : zero.getClass();

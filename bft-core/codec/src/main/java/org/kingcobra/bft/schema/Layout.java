@@ -53,42 +53,33 @@ final class Layout {
     }
 
     private String nameOf(Shape shape) {
-        if (FieldChanges.described(shape) instanceof Scalar scalar) {
-            return scalar.name().toLowerCase(Locale.ROOT);
-        } else if (shape instanceof Converted converted) {
-            return converted.type().getSimpleName();
-        } else if (shape instanceof ListOf list) {
-            return Shapes.interfaceOf(list) + "<" + nameOf(list.element()) + ">";
-        } else if (shape instanceof OptionalOf optional) {
-            return "Optional<" + nameOf(optional.element()) + ">";
-        } else if (shape instanceof Generated generated) {
-            return nameOf(generated.prototype().getDescriptorForType());
-        } else if (shape instanceof Enumeration enumeration) {
-            return line(enumeration.type(), enumeration.name(), line -> {
-                for (int i = 0;
-                        i < enumeration.constants().size()
-                                && enumeration.since().get(i) <= version;
-                        i++) {
-                    line.add(marked(
-                            enumeration.constants().get(i).name(),
-                            enumeration.since().get(i)));
-                }
-            });
-        } else if (shape instanceof Union union) {
-            return line(
-                    union,
-                    UNION + union.name(),
-                    line -> union.cases().stream()
-                            .filter(each -> each.since() <= version)
-                            .forEach(each -> line.add(marked(nameOf(each.shape()), each.since()))));
-        }
-        Struct struct = (Struct) shape;
-        return line(
-                struct,
-                struct.name(),
-                line -> struct.fields().stream()
-                        .filter(field -> field.since() <= version)
-                        .forEach(field -> line.add(member(field))));
+        return switch (FieldChanges.described(shape)) {
+            case Scalar scalar -> scalar.name().toLowerCase(Locale.ROOT);
+            case Converted converted -> converted.type().getSimpleName();
+            case ListOf list -> Shapes.interfaceOf(list) + "<" + nameOf(list.element()) + ">";
+            case OptionalOf(var element) -> "Optional<" + nameOf(element) + ">";
+            case Generated(var prototype) -> nameOf(prototype.getDescriptorForType());
+            case Enumeration(var name, var type, var constants, var since) ->
+                line(type, name, line -> {
+                    for (int i = 0; i < constants.size() && since.get(i) <= version; i++) {
+                        line.add(marked(constants.get(i).name(), since.get(i)));
+                    }
+                });
+            case Union union ->
+                line(
+                        union,
+                        UNION + union.name(),
+                        line -> union.cases().stream()
+                                .filter(each -> each.since() <= version)
+                                .forEach(each -> line.add(marked(nameOf(each.shape()), each.since()))));
+            case Struct struct ->
+                line(
+                        struct,
+                        struct.name(),
+                        line -> struct.fields().stream()
+                                .filter(field -> field.since() <= version)
+                                .forEach(field -> line.add(member(field))));
+        };
     }
 
     /** The marks include former forms, because they decide the bytes of keys, and which older clients fit. */

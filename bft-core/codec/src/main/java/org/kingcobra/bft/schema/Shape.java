@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Shape {
     /** The value of a field that is left out; null for a shape that is always written. */
+    @SuppressWarnings(
+            "IfChainToSwitch") // This runs for each new field of each decoded record, and a type switch is slower.
     static @Nullable Object zeroOf(Shape shape) {
         if (shape instanceof Scalar scalar) {
             return switch (scalar) {

@@ -28,6 +28,8 @@ record ValueOrder(Shape shape, int version) implements Comparator<Object> {
         return compare(shape, one, other);
     }
 
+    @SuppressWarnings(
+            "IfChainToSwitch") // This runs for each field in each comparison of a sort, and a type switch is slower.
     private int compare(Shape shape, Object one, Object other) {
         if (shape instanceof Struct struct) {
             int order = 0;

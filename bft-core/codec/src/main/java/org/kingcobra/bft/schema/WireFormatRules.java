@@ -16,16 +16,19 @@ final class WireFormatRules {
 
     /** The wire type of one value that is neither a list nor an optional. */
     static int wireTypeOf(Shape shape) {
-        Shape plain = shape instanceof Converted converted ? converted.scalar() : shape;
-        if (plain instanceof Scalar scalar) {
-            return switch (scalar) {
-                case BOOL, INT32, INT64 -> WireFormat.WIRETYPE_VARINT;
-                case FLOAT -> WireFormat.WIRETYPE_FIXED32;
-                case DOUBLE -> WireFormat.WIRETYPE_FIXED64;
-                case STRING, BYTES -> WireFormat.WIRETYPE_LENGTH_DELIMITED;
-            };
-        }
-        return plain instanceof Enumeration ? WireFormat.WIRETYPE_VARINT : WireFormat.WIRETYPE_LENGTH_DELIMITED;
+        return switch (shape) {
+            case Converted converted -> wireTypeOf(converted.scalar());
+            case Scalar scalar ->
+                switch (scalar) {
+                    case BOOL, INT32, INT64 -> WireFormat.WIRETYPE_VARINT;
+                    case FLOAT -> WireFormat.WIRETYPE_FIXED32;
+                    case DOUBLE -> WireFormat.WIRETYPE_FIXED64;
+                    case STRING, BYTES -> WireFormat.WIRETYPE_LENGTH_DELIMITED;
+                };
+            case Enumeration _ -> WireFormat.WIRETYPE_VARINT;
+            case Shape.Struct _, Shape.Union _, Shape.Generated _, Shape.ListOf _, Shape.OptionalOf _ ->
+                WireFormat.WIRETYPE_LENGTH_DELIMITED;
+        };
     }
 
     /** The elements of a collection or the entries of a map, in the order of its class. */

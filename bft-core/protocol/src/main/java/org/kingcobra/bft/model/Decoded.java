@@ -21,7 +21,10 @@ public sealed interface Decoded<T> {
 
     /** Applies the first function to the value, or the second to the reason. */
     default <R> R match(Function<T, R> valid, Function<String, R> invalid) {
-        return this instanceof Valid<T> found ? valid.apply(found.value) : invalid.apply(((Invalid<T>) this).reason);
+        return switch (this) {
+            case Valid(var value) -> valid.apply(value);
+            case Invalid(var reason) -> invalid.apply(reason);
+        };
     }
 
     /** The value; empty if the bytes were invalid. */

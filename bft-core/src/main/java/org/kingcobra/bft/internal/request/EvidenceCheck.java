@@ -25,12 +25,11 @@ public final class EvidenceCheck {
 
     /** The offense that evidence is about. */
     public static ReplicaFault.Kind kindOf(Evidence evidence) {
-        if (evidence instanceof Evidence.HiddenLock) {
-            return ReplicaFault.Kind.HID_A_LOCK;
-        }
-        return evidence instanceof Evidence.Equivocation
-                ? ReplicaFault.Kind.VOTED_TWICE
-                : ReplicaFault.Kind.PROPOSED_A_FORGERY;
+        return switch (evidence) {
+            case Evidence.HiddenLock _ -> ReplicaFault.Kind.HID_A_LOCK;
+            case Evidence.Equivocation _ -> ReplicaFault.Kind.VOTED_TWICE;
+            case Evidence.ForgedEnvelope _ -> ReplicaFault.Kind.PROPOSED_A_FORGERY;
+        };
     }
 
     /** The fault that evidence proves. The chain must hold the configuration that the evidence names. */

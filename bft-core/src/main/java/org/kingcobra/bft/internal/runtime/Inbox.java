@@ -189,14 +189,14 @@ public final class Inbox {
     }
 
     private static long memoryBytes(Input input) {
-        if (input instanceof Input.Frame frame) {
-            return OVERHEAD_BYTES + (long) frame.bytes().size();
-        } else if (input instanceof Input.Request request) {
-            return OVERHEAD_BYTES + (long) request.bytes().size();
-        } else if (input instanceof Input.Offer) {
-            return 3L * OVERHEAD_BYTES;
-        }
-        return input instanceof Input.Query ? OVERHEAD_BYTES + Limits.UNORDERED_QUERY_BYTES_MAX : 0;
+        return switch (input) {
+            case Input.Frame frame -> OVERHEAD_BYTES + (long) frame.bytes().size();
+            case Input.Request request ->
+                OVERHEAD_BYTES + (long) request.bytes().size();
+            case Input.Offer _ -> 3L * OVERHEAD_BYTES;
+            case Input.Query _ -> OVERHEAD_BYTES + Limits.UNORDERED_QUERY_BYTES_MAX;
+            case Input.Task _, Input.Link _, Input.Unlink _ -> 0;
+        };
     }
 
     /** The next turn. Waits up to {@code nanos} while the inbox is empty. Called by the replica's thread alone. */

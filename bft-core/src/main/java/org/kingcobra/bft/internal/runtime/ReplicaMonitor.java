@@ -361,12 +361,14 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     void received(int from, Message message) {
-        if (message instanceof Message.Status status) {
-            heard(from, status.executed());
-        } else if (message instanceof Message.Checkpoint checkpoint) {
-            tellSplits(detector -> detector.onCheckpoint(from, checkpoint));
-        } else if (from == leader) {
-            timeProposal(message);
+        switch (message) {
+            case Message.Status status -> heard(from, status.executed());
+            case Message.Checkpoint checkpoint -> tellSplits(detector -> detector.onCheckpoint(from, checkpoint));
+            default -> {
+                if (from == leader) {
+                    timeProposal(message);
+                }
+            }
         }
     }
 
@@ -377,13 +379,14 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     void sent(Message message) {
-        if (message instanceof Message.VoteMessage sent && sent.vote().kind() == SignedKind.ACCEPT) {
-            proposed.stop(sent.vote().slot().sequence(), Phase.WRITE);
-            accepted.start(sent.vote().slot().sequence());
-        } else if (message instanceof Message.Checkpoint own) {
-            tellSplits(detector -> detector.onOwnCheckpoint(own));
-        } else {
-            timeProposal(message);
+        switch (message) {
+            case Message.VoteMessage(var vote)
+            when vote.kind() == SignedKind.ACCEPT -> {
+                proposed.stop(vote.slot().sequence(), Phase.WRITE);
+                accepted.start(vote.slot().sequence());
+            }
+            case Message.Checkpoint own -> tellSplits(detector -> detector.onOwnCheckpoint(own));
+            default -> timeProposal(message);
         }
     }
 
@@ -392,10 +395,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     private void timeProposal(Message message) {
-        if (message instanceof Message.Propose proposal) {
-            proposed.start(proposal.vote().slot().sequence());
-        } else if (message instanceof Message.ProposeDigests proposal) {
-            proposed.start(proposal.vote().slot().sequence());
+        switch (message) {
+            case Message.Propose(var vote, var _) -> proposed.start(vote.slot().sequence());
+            case Message.ProposeDigests(var vote, var _) ->
+                proposed.start(vote.slot().sequence());
+            default -> {}
         }
     }
 

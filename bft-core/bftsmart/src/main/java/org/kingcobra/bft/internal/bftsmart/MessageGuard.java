@@ -102,14 +102,11 @@ final class MessageGuard extends MessageHandler {
     private void route(SystemMessage message) {
         int sender = message.getSender();
         boolean fromMember = sender >= 0 && sender < size.n() && (message.authenticated || sender == self);
-        if (fromMember && message instanceof ConsensusMessage consensus) {
-            consider(consensus);
-        } else if (fromMember && message instanceof LCMessage change) {
-            change(change);
-        } else if (fromMember && message instanceof ForwardedMessage forwarded) {
-            forwarded(forwarded);
-        } else {
-            drop(message);
+        switch (message) {
+            case ConsensusMessage consensus when fromMember -> consider(consensus);
+            case LCMessage change when fromMember -> change(change);
+            case ForwardedMessage forwarded when fromMember -> forwarded(forwarded);
+            default -> drop(message);
         }
     }
 

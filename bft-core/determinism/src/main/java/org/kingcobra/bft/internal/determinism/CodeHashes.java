@@ -123,45 +123,38 @@ final class CodeHashes {
     }
 
     private static Object operandsOf(AbstractInsnNode instruction) {
-        if (instruction instanceof IntInsnNode number) {
-            return number.operand;
-        } else if (instruction instanceof VarInsnNode local) {
-            return local.var;
-        } else if (instruction instanceof IincInsnNode increment) {
-            return List.of(increment.var, increment.incr);
-        } else if (instruction instanceof LdcInsnNode constant) {
-            return constant.cst;
-        } else if (instruction instanceof TypeInsnNode type) {
-            return type.desc;
-        } else if (instruction instanceof MultiANewArrayInsnNode array) {
-            return List.of(array.desc, array.dims);
-        } else if (instruction instanceof FieldInsnNode field) {
-            return List.of(field.owner, field.name, field.desc);
-        } else if (instruction instanceof JumpInsnNode jump) {
-            return jump.label;
-        } else if (instruction instanceof TableSwitchInsnNode table) {
-            return List.of(table.min, table.labels, table.dflt);
-        } else if (instruction instanceof LookupSwitchInsnNode lookup) {
-            return List.of(lookup.keys, lookup.labels, lookup.dflt);
-        } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
-            return List.of(dynamic.name, dynamic.desc, dynamic.bsm, Arrays.asList(dynamic.bsmArgs));
-        }
-        return MethodCode.signature(instruction);
+        return switch (instruction) {
+            case IntInsnNode number -> number.operand;
+            case VarInsnNode local -> local.var;
+            case IincInsnNode increment -> List.of(increment.var, increment.incr);
+            case LdcInsnNode constant -> constant.cst;
+            case TypeInsnNode type -> type.desc;
+            case MultiANewArrayInsnNode array -> List.of(array.desc, array.dims);
+            case FieldInsnNode field -> List.of(field.owner, field.name, field.desc);
+            case JumpInsnNode jump -> jump.label;
+            case TableSwitchInsnNode table -> List.of(table.min, table.labels, table.dflt);
+            case LookupSwitchInsnNode lookup -> List.of(lookup.keys, lookup.labels, lookup.dflt);
+            case InvokeDynamicInsnNode dynamic ->
+                List.of(dynamic.name, dynamic.desc, dynamic.bsm, Arrays.asList(dynamic.bsmArgs));
+            default -> MethodCode.signature(instruction);
+        };
     }
 
     private String textOf(Object operand, Map<LabelNode, Integer> positions) {
-        if (operand instanceof List<?> list) {
-            return list.stream().map(each -> textOf(each, positions)).toList().toString();
-        } else if (operand instanceof LabelNode label) {
-            return "@" + positions.get(label);
-        } else if (operand instanceof Handle body && body.getName().contains(LAMBDA_BODY)) {
-            return LAMBDA_BODY
-                    + files.resolve(body.getOwner(), body.getName(), body.getDesc())
-                            .map(this::hashOf)
-                            .orElse(0L);
-        } else if (operand instanceof Double || operand instanceof Float) {
-            return Double.toHexString(((Number) operand).doubleValue()); // The decimal digits differ between JDKs.
-        }
-        return operand instanceof String text ? text.length() + ":" + text : operand.toString();
+        return switch (operand) {
+            case List<?> list ->
+                list.stream().map(each -> textOf(each, positions)).toList().toString();
+            case LabelNode label -> "@" + positions.get(label);
+            case Handle body
+            when body.getName().contains(LAMBDA_BODY) ->
+                LAMBDA_BODY
+                        + files.resolve(body.getOwner(), body.getName(), body.getDesc())
+                                .map(this::hashOf)
+                                .orElse(0L);
+            // The decimal digits differ between JDKs.
+            case Double _, Float _ -> Double.toHexString(((Number) operand).doubleValue());
+            case String text -> text.length() + ":" + text;
+            default -> operand.toString();
+        };
     }
 }

@@ -105,14 +105,14 @@ final class HeldObjects {
             for (Class<?> type = value.getClass(); type != null; type = type.getSuperclass()) {
                 addFields(type, value);
             }
-        } else if (value instanceof Collection<?> elements) {
-            add(elements.toArray());
-        } else if (value instanceof Map<?, ?> map) {
-            add(map.values());
-        } else if (value instanceof Optional<?> optional) {
-            optional.ifPresent(this::add);
-        } else if (value instanceof Object[] elements) {
-            Stream.of(elements).forEach(this::add);
+        } else {
+            switch (value) {
+                case Collection<?> elements -> add(elements.toArray());
+                case Map<?, ?> map -> add(map.values());
+                case Optional<?> optional -> optional.ifPresent(this::add);
+                case Object[] elements -> Stream.of(elements).forEach(this::add);
+                default -> {}
+            }
         }
     }
 

@@ -18,41 +18,37 @@ public final class LogRecordCodec {
 
     public static ByteString encode(LogRecord entry) {
         LogRecordProto.Builder encoded = LogRecordProto.newBuilder();
-        if (entry instanceof LogRecord.Wrote wrote) {
-            encoded.setWrote(WroteProto.newBuilder()
-                    .setWrite(
-                            ProtoConverters.encode(wrote.write(), wrote.batch().digest()))
-                    .setBatch(ProtoConverters.encode(wrote.batch())));
-        } else if (entry instanceof LogRecord.Accepted accepted) {
-            encoded.setAccepted(AcceptedProto.newBuilder()
-                    .setAccept(ProtoConverters.encode(
-                            accepted.accept(), accepted.lock().digest()))
-                    .setLock(ProtoConverters.encode(accepted.lock())));
-        } else if (entry instanceof LogRecord.Stopped stopped) {
-            encoded.setStopped(ProtoConverters.encode(stopped.stop()));
-        } else if (entry instanceof LogRecord.Led lead) {
-            encoded.setLed(ProtoConverters.encode(lead.regency()));
-        } else if (entry instanceof LogRecord.Entered entered) {
-            entered.sync()
-                    .ifPresentOrElse(
-                            sync -> encoded.setEnteredBy(ProtoConverters.encode(sync)),
-                            () -> encoded.setEntered(ProtoConverters.encode(entered.regency())));
-        } else if (entry instanceof LogRecord.Decided decided) {
-            DecidedProto.Builder proto = DecidedProto.newBuilder()
-                    .setCertificate(decided.batch()
-                            .map(batch -> ProtoConverters.encode(decided.decision(), batch.digest()))
-                            .orElseGet(() -> ProtoConverters.encode(decided.decision())));
-            decided.batch().ifPresent(batch -> proto.setBatch(ProtoConverters.encode(batch)));
-            encoded.setDecided(proto);
-        } else if (entry instanceof LogRecord.Executed executed) {
-            encoded.setExecuted(ExecutedProto.newBuilder()
-                    .setSequence(executed.sequence())
-                    .setPreviousHead(executed.previousHead().bytes())
-                    .setChainHead(executed.chainHead().bytes())
-                    .setSteps(executed.steps())
-                    .addAllChecksums(executed.checksums()));
-        } else {
-            throw new IllegalArgumentException("unknown log record: " + entry);
+        switch (entry) {
+            case LogRecord.Wrote(var write, var batch) ->
+                encoded.setWrote(WroteProto.newBuilder()
+                        .setWrite(ProtoConverters.encode(write, batch.digest()))
+                        .setBatch(ProtoConverters.encode(batch)));
+            case LogRecord.Accepted(var accept, var lock) ->
+                encoded.setAccepted(AcceptedProto.newBuilder()
+                        .setAccept(ProtoConverters.encode(accept, lock.digest()))
+                        .setLock(ProtoConverters.encode(lock)));
+            case LogRecord.Stopped(var stop) -> encoded.setStopped(ProtoConverters.encode(stop));
+            case LogRecord.Led(var regency) -> encoded.setLed(ProtoConverters.encode(regency));
+            case LogRecord.Entered entered ->
+                entered.sync()
+                        .ifPresentOrElse(
+                                sync -> encoded.setEnteredBy(ProtoConverters.encode(sync)),
+                                () -> encoded.setEntered(ProtoConverters.encode(entered.regency())));
+            case LogRecord.Decided decided -> {
+                DecidedProto.Builder proto = DecidedProto.newBuilder()
+                        .setCertificate(decided.batch()
+                                .map(batch -> ProtoConverters.encode(decided.decision(), batch.digest()))
+                                .orElseGet(() -> ProtoConverters.encode(decided.decision())));
+                decided.batch().ifPresent(batch -> proto.setBatch(ProtoConverters.encode(batch)));
+                encoded.setDecided(proto);
+            }
+            case LogRecord.Executed executed ->
+                encoded.setExecuted(ExecutedProto.newBuilder()
+                        .setSequence(executed.sequence())
+                        .setPreviousHead(executed.previousHead().bytes())
+                        .setChainHead(executed.chainHead().bytes())
+                        .setSteps(executed.steps())
+                        .addAllChecksums(executed.checksums()));
         }
         return encoded.build().toByteString();
     }

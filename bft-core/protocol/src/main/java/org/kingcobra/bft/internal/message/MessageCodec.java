@@ -46,60 +46,42 @@ public final class MessageCodec {
 
     private static OrderMessage toProto(Message message) {
         OrderMessage.Builder encoded = OrderMessage.newBuilder();
-        if (message instanceof Message.Propose propose) {
-            encoded.setPropose(ProposeProto.newBuilder()
-                    .setVote(ProtoConverters.encode(
-                            propose.vote(), propose.batch().digest()))
-                    .setBatch(ProtoConverters.encode(propose.batch())));
-        } else if (message instanceof Message.ProposeDigests propose) {
-            encoded.setProposeDigests(ProposeDigestsProto.newBuilder()
-                    .setVote(ProtoConverters.encode(propose.vote(), Batch.digestOf(propose.envelopes())))
-                    .addAllEnvelopes(Lists.transform(propose.envelopes(), Digest::bytes)));
-        } else if (message instanceof Message.VoteMessage vote) {
-            encoded.setCast(ProtoConverters.encode(vote.vote()));
-        } else if (message instanceof Message.Stop stop) {
-            encoded.setStop(ProtoConverters.encode(stop.vote()));
-        } else if (message instanceof Message.StopData stopData) {
-            encoded.setStopData(ProtoConverters.encode(stopData.data()));
-        } else if (message instanceof Message.Sync sync) {
-            encoded.setSync(ProtoConverters.encode(sync));
-        } else if (message instanceof Message.Checkpoint checkpoint) {
-            encoded.setCheckpoint(ProtoConverters.encode(checkpoint.vote()));
-        } else if (message instanceof Message.Ping ping) {
-            encoded.setPing(ping.executed());
-        } else if (message instanceof Message.Pong) {
-            encoded.setPong(true);
-        } else if (message instanceof Message.Suspect suspect) {
-            encoded.setSuspect(SuspectProto.newBuilder()
-                    .setMembership(suspect.membership())
-                    .setRegency(suspect.regency()));
-        } else if (message instanceof Message.Probe probe) {
-            encoded.setProbe(probe.sentMicros());
-        } else if (message instanceof Message.Echo echo) {
-            encoded.setEcho(
-                    EchoProto.newBuilder().setSentMicros(echo.sentMicros()).setSyncMicros(echo.syncMicros()));
-        } else if (message instanceof Message.Have have) {
-            encoded.setHave(bodyProto(have.body()).setSize(have.bytes()));
-        } else if (message instanceof Message.Want want) {
-            encoded.setWant(bodyProto(want.body()));
-        } else if (message instanceof Message.Status status) {
-            encoded.setStatus(statusProto(status));
-        } else if (message instanceof Message.Forward forward) {
-            encoded.setForward(forward.envelope());
-        } else if (message instanceof Message.FetchBatch fetch) {
-            encoded.setFetchBatch(FetchBatchProto.newBuilder()
-                    .setSequence(fetch.sequence())
-                    .setDigest(fetch.digest().bytes()));
-        } else if (message instanceof Message.FoundBatch found) {
-            encoded.setFoundBatch(FoundBatchProto.newBuilder()
-                    .setSequence(found.sequence())
-                    .setBatch(ProtoConverters.encode(found.batch())));
-        } else if (message instanceof Message.Decided decided) {
-            encoded.setDecided(decidedProto(decided));
-        } else if (message instanceof Message.StableCheckpoint stable) {
-            encoded.setStableCheckpoint(ProtoConverters.encode(stable.certificate()));
-        } else {
-            throw new IllegalArgumentException("unknown message: " + message);
+        switch (message) {
+            case Message.Propose(var vote, var batch) ->
+                encoded.setPropose(ProposeProto.newBuilder()
+                        .setVote(ProtoConverters.encode(vote, batch.digest()))
+                        .setBatch(ProtoConverters.encode(batch)));
+            case Message.ProposeDigests(var vote, var envelopes) ->
+                encoded.setProposeDigests(ProposeDigestsProto.newBuilder()
+                        .setVote(ProtoConverters.encode(vote, Batch.digestOf(envelopes)))
+                        .addAllEnvelopes(Lists.transform(envelopes, Digest::bytes)));
+            case Message.VoteMessage(var vote) -> encoded.setCast(ProtoConverters.encode(vote));
+            case Message.Stop(var vote) -> encoded.setStop(ProtoConverters.encode(vote));
+            case Message.StopData(var data) -> encoded.setStopData(ProtoConverters.encode(data));
+            case Message.Sync sync -> encoded.setSync(ProtoConverters.encode(sync));
+            case Message.Checkpoint(var vote) -> encoded.setCheckpoint(ProtoConverters.encode(vote));
+            case Message.Ping(var executed) -> encoded.setPing(executed);
+            case Message.Pong _ -> encoded.setPong(true);
+            case Message.Suspect(var membership, var regency) ->
+                encoded.setSuspect(
+                        SuspectProto.newBuilder().setMembership(membership).setRegency(regency));
+            case Message.Probe(var sentMicros) -> encoded.setProbe(sentMicros);
+            case Message.Echo(var sentMicros, var syncMicros) ->
+                encoded.setEcho(EchoProto.newBuilder().setSentMicros(sentMicros).setSyncMicros(syncMicros));
+            case Message.Have(var body, var bytes) ->
+                encoded.setHave(bodyProto(body).setSize(bytes));
+            case Message.Want(var body) -> encoded.setWant(bodyProto(body));
+            case Message.Status status -> encoded.setStatus(statusProto(status));
+            case Message.Forward(var envelope) -> encoded.setForward(envelope);
+            case Message.FetchBatch(var sequence, var digest) ->
+                encoded.setFetchBatch(
+                        FetchBatchProto.newBuilder().setSequence(sequence).setDigest(digest.bytes()));
+            case Message.FoundBatch(var sequence, var batch) ->
+                encoded.setFoundBatch(
+                        FoundBatchProto.newBuilder().setSequence(sequence).setBatch(ProtoConverters.encode(batch)));
+            case Message.Decided decided -> encoded.setDecided(decidedProto(decided));
+            case Message.StableCheckpoint(var certificate) ->
+                encoded.setStableCheckpoint(ProtoConverters.encode(certificate));
         }
         return encoded.build();
     }
@@ -294,20 +276,21 @@ public final class MessageCodec {
     }
 
     private static ByteString encode(Evidence evidence, EvidenceProto.Builder encoded) {
-        if (evidence instanceof Evidence.Equivocation equivocation) {
-            encoded.setEquivocation(EquivocationProto.newBuilder()
-                    .setFirst(ProtoConverters.encode(equivocation.first()))
-                    .setSecond(ProtoConverters.encode(equivocation.second())));
-        } else if (evidence instanceof Evidence.ForgedEnvelope forged) {
-            encoded.setForgedEnvelope(ForgedEnvelopeProto.newBuilder()
-                    .setProposal(ProposeProto.newBuilder()
-                            .setVote(ProtoConverters.encode(forged.proposal()))
-                            .setBatch(ProtoConverters.encode(forged.batch())))
-                    .setIndex(forged.index()));
-        } else if (evidence instanceof Evidence.HiddenLock hidden) {
-            encoded.setHiddenLock(HiddenLockProto.newBuilder()
-                    .setAccept(ProtoConverters.encode(hidden.accept()))
-                    .setStopData(ProtoConverters.encode(hidden.stopData())));
+        switch (evidence) {
+            case Evidence.Equivocation(var first, var second) ->
+                encoded.setEquivocation(EquivocationProto.newBuilder()
+                        .setFirst(ProtoConverters.encode(first))
+                        .setSecond(ProtoConverters.encode(second)));
+            case Evidence.ForgedEnvelope(var proposal, var batch, var index) ->
+                encoded.setForgedEnvelope(ForgedEnvelopeProto.newBuilder()
+                        .setProposal(ProposeProto.newBuilder()
+                                .setVote(ProtoConverters.encode(proposal))
+                                .setBatch(ProtoConverters.encode(batch)))
+                        .setIndex(index));
+            case Evidence.HiddenLock(var accept, var stopData) ->
+                encoded.setHiddenLock(HiddenLockProto.newBuilder()
+                        .setAccept(ProtoConverters.encode(accept))
+                        .setStopData(ProtoConverters.encode(stopData)));
         }
         return encoded.build().toByteString();
     }

@@ -130,20 +130,21 @@ final class ConsensusLog {
 
     /** Puts a logged vote or decision back into its instance, after a restart. */
     void recall(LogRecord entry) {
-        if (entry instanceof LogRecord.Wrote wrote) {
-            remembered(wrote.write().slot().sequence()).ifPresent(instance -> {
-                instance.hold(wrote.batch());
-                instance.recallWrite(wrote.write());
-            });
-        } else if (entry instanceof LogRecord.Accepted accepted) {
-            remembered(accepted.accept().slot().sequence())
-                    .ifPresent(instance -> instance.recallAccept(accepted.accept(), accepted.lock()));
-        } else if (entry instanceof LogRecord.Decided decided) {
-            remembered(decided.decision().sequence()).ifPresent(instance -> {
-                decided.batch().ifPresent(instance::hold);
-                instance.decide(decided.decision());
-                instance.logged();
-            });
+        switch (entry) {
+            case LogRecord.Wrote(var write, var batch) ->
+                remembered(write.slot().sequence()).ifPresent(instance -> {
+                    instance.hold(batch);
+                    instance.recallWrite(write);
+                });
+            case LogRecord.Accepted(var accept, var lock) ->
+                remembered(accept.slot().sequence()).ifPresent(instance -> instance.recallAccept(accept, lock));
+            case LogRecord.Decided(var decision, var batch) ->
+                remembered(decision.sequence()).ifPresent(instance -> {
+                    batch.ifPresent(instance::hold);
+                    instance.decide(decision);
+                    instance.logged();
+                });
+            case LogRecord.Stopped _, LogRecord.Led _, LogRecord.Entered _, LogRecord.Executed _ -> {}
         }
     }
 

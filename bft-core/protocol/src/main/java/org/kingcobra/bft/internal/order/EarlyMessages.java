@@ -74,17 +74,13 @@ final class EarlyMessages {
     }
 
     private static Optional<Vote> vote(Message message) {
-        if (message instanceof Message.VoteMessage vote) {
-            return Optional.of(vote.vote());
-        } else if (message instanceof Message.Propose propose) {
-            return Optional.of(propose.vote());
-        } else if (message instanceof Message.ProposeDigests propose) {
-            return Optional.of(propose.vote());
-        } else if (message instanceof Message.Stop stop) {
-            return Optional.of(stop.vote());
-        }
-        return message instanceof Message.StopData data
-                ? Optional.of(data.data().vote())
-                : Optional.empty();
+        return switch (message) {
+            case Message.VoteMessage(var vote) -> Optional.of(vote);
+            case Message.Propose(var vote, var _) -> Optional.of(vote);
+            case Message.ProposeDigests(var vote, var _) -> Optional.of(vote);
+            case Message.Stop(var vote) -> Optional.of(vote);
+            case Message.StopData(var data) -> Optional.of(data.vote());
+            default -> Optional.empty();
+        };
     }
 }

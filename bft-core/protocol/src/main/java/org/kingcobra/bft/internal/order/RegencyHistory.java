@@ -53,18 +53,19 @@ final class RegencyHistory {
 
     /** Takes the promise that a log record holds. Decisions and answers hold none. */
     void add(LogRecord entry) {
-        if (entry instanceof LogRecord.Wrote wrote) {
-            enter(wrote.write().slot());
-        } else if (entry instanceof LogRecord.Accepted accepted) {
-            enter(accepted.accept().slot());
-        } else if (entry instanceof LogRecord.Stopped stopped) {
-            newestMembership = Math.max(newestMembership, stopped.stop().slot().membership());
-            stops.merge(stopped.stop().slot().membership(), stopped.stop(), RegencyHistory::later);
-        } else if (entry instanceof LogRecord.Led lead) {
-            enter(lead.regency());
-            led.merge(lead.regency().membership(), lead.regency().regency(), Math::max);
-        } else if (entry instanceof LogRecord.Entered entered) {
-            enter(entered.regency());
+        switch (entry) {
+            case LogRecord.Wrote wrote -> enter(wrote.write().slot());
+            case LogRecord.Accepted accepted -> enter(accepted.accept().slot());
+            case LogRecord.Stopped(var stop) -> {
+                newestMembership = Math.max(newestMembership, stop.slot().membership());
+                stops.merge(stop.slot().membership(), stop, RegencyHistory::later);
+            }
+            case LogRecord.Led(var slot) -> {
+                enter(slot);
+                led.merge(slot.membership(), slot.regency(), Math::max);
+            }
+            case LogRecord.Entered entered -> enter(entered.regency());
+            case LogRecord.Decided _, LogRecord.Executed _ -> {}
         }
     }
 

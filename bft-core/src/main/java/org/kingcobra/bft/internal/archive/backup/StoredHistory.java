@@ -100,15 +100,17 @@ record StoredHistory(
         List<HeadProto> heads = new ArrayList<>();
         List<Certificate> signed = new ArrayList<>(log.checkpoints(owner));
         log.forEachRecord(owner, entry -> {
-            if (entry instanceof LogRecord.Decided decided) {
-                signed.add(decided.decision());
-            } else if (entry instanceof LogRecord.Executed executed && !executed.isRetraction()) {
-                heads.add(HeadProto.newBuilder()
-                        .setSequence(executed.sequence())
-                        .setChainHead(executed.chainHead().bytes())
-                        .setWritesAfter(executed.sequence() - 1)
-                        .setWrites(LogRecord.Executed.sumOf(executed.checksums()))
-                        .build());
+            switch (entry) {
+                case LogRecord.Decided decided -> signed.add(decided.decision());
+                case LogRecord.Executed executed
+                when !executed.isRetraction() ->
+                    heads.add(HeadProto.newBuilder()
+                            .setSequence(executed.sequence())
+                            .setChainHead(executed.chainHead().bytes())
+                            .setWritesAfter(executed.sequence() - 1)
+                            .setWrites(LogRecord.Executed.sumOf(executed.checksums()))
+                            .build());
+                default -> {}
             }
         });
         return new StoredHistory(
@@ -138,11 +140,13 @@ record StoredHistory(
         Map<Digest, Batch> batches = new TreeMap<>();
         List<Certificate> certificates = new ArrayList<>();
         log.forEachRecord(owner, entry -> {
-            if (entry instanceof LogRecord.Wrote wrote) {
-                batches.put(wrote.batch().digest(), wrote.batch());
-            } else if (entry instanceof LogRecord.Decided decided) {
-                certificates.add(decided.decision());
-                decided.batch().ifPresent(batch -> batches.put(batch.digest(), batch));
+            switch (entry) {
+                case LogRecord.Wrote(var _, var batch) -> batches.put(batch.digest(), batch);
+                case LogRecord.Decided decided -> {
+                    certificates.add(decided.decision());
+                    decided.batch().ifPresent(batch -> batches.put(batch.digest(), batch));
+                }
+                default -> {}
             }
         });
         List<Decision> decisions = new ArrayList<>();

@@ -84,14 +84,15 @@ public final class CheckedMounts {
     }
 
     private static CheckedCode check(String name, Object service) {
-        if (service instanceof StateMachineService(DatabaseMachine database)) {
-            return DeterminismCheck.ofDatabase(
-                    name, database.factory().type(), database.factory().machines());
-        } else if (service instanceof Dispatcher typed) {
-            return DeterminismCheck.ofTypedService(name, typed.implementation(), declarationsOf(typed));
-        }
-        return DeterminismCheck.ofObject(
-                name, service instanceof ServiceAdapter adapter ? adapter.implementation() : service);
+        return switch (service) {
+            case StateMachineService(DatabaseMachine database) ->
+                DeterminismCheck.ofDatabase(
+                        name, database.factory().type(), database.factory().machines());
+            case Dispatcher typed ->
+                DeterminismCheck.ofTypedService(name, typed.implementation(), declarationsOf(typed));
+            case ServiceAdapter adapter -> DeterminismCheck.ofObject(name, adapter.implementation());
+            default -> DeterminismCheck.ofObject(name, service);
+        };
     }
 
     private static Declarations declarationsOf(Dispatcher typed) {

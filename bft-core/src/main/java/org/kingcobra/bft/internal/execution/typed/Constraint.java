@@ -108,12 +108,12 @@ record Constraint(String name, String text, int since, Predicate<Object> test, L
     }
 
     private static int sizeOf(Object value) {
-        if (value instanceof String text) {
-            return text.length();
-        } else if (value instanceof ByteString bytes) {
-            return bytes.size();
-        }
-        return value instanceof Map<?, ?> map ? map.size() : ((Collection<?>) value).size();
+        return switch (value) {
+            case String text -> text.length();
+            case ByteString bytes -> bytes.size();
+            case Map<?, ?> map -> map.size();
+            default -> ((Collection<?>) value).size();
+        };
     }
 
     /** NaN is within no bound, and the two zeros are equal. */
@@ -144,12 +144,11 @@ record Constraint(String name, String text, int since, Predicate<Object> test, L
     }
 
     private static BigDecimal exact(Object number) {
-        if (number instanceof BigDecimal decimal) {
-            return decimal;
-        }
-        return number instanceof BigInteger whole
-                ? new BigDecimal(whole)
-                : BigDecimal.valueOf(((Number) number).longValue());
+        return switch (number) {
+            case BigDecimal decimal -> decimal;
+            case BigInteger whole -> new BigDecimal(whole);
+            default -> BigDecimal.valueOf(((Number) number).longValue());
+        };
     }
 
     private static int firstVersion(Annotation annotation) {

@@ -21,26 +21,23 @@ final class TimeKeys {
     private TimeKeys() {}
 
     static List<Long> numbersOf(Object value) {
-        if (value instanceof LocalDate date) {
-            return List.of(date.toEpochDay());
-        } else if (value instanceof LocalTime time) {
-            return List.of(time.toNanoOfDay());
-        } else if (value instanceof LocalDateTime time) {
-            return List.of(time.toLocalDate().toEpochDay(), time.toLocalTime().toNanoOfDay());
-        } else if (value instanceof OffsetDateTime time) {
-            return List.of(time.toEpochSecond(), (long) time.getNano(), (long)
-                    time.getOffset().getTotalSeconds());
-        } else if (value instanceof OffsetTime time) {
-            long offset = time.getOffset().getTotalSeconds();
-            return List.of(time.toLocalTime().toNanoOfDay() - offset * NANOS_PER_SECOND, offset);
-        } else if (value instanceof Year year) {
-            return numbersOf(year.atDay(1));
-        } else if (value instanceof YearMonth month) {
-            return numbersOf(month.atDay(1));
-        } else if (value instanceof MonthDay day) {
-            return numbersOf(day.atYear(0)); // a leap year
-        }
-        return List.of((long) -((ZoneOffset) value).getTotalSeconds());
+        return switch (value) {
+            case LocalDate date -> List.of(date.toEpochDay());
+            case LocalTime time -> List.of(time.toNanoOfDay());
+            case LocalDateTime time ->
+                List.of(time.toLocalDate().toEpochDay(), time.toLocalTime().toNanoOfDay());
+            case OffsetDateTime time ->
+                List.of(time.toEpochSecond(), (long) time.getNano(), (long)
+                        time.getOffset().getTotalSeconds());
+            case OffsetTime time -> {
+                long offset = time.getOffset().getTotalSeconds();
+                yield List.of(time.toLocalTime().toNanoOfDay() - offset * NANOS_PER_SECOND, offset);
+            }
+            case Year year -> numbersOf(year.atDay(1));
+            case YearMonth month -> numbersOf(month.atDay(1));
+            case MonthDay day -> numbersOf(day.atYear(0)); // a leap year
+            default -> List.of((long) -((ZoneOffset) value).getTotalSeconds());
+        };
     }
 
     static Object read(Class<?> type, LongSupplier numbers) {

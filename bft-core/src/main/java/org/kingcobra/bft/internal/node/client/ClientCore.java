@@ -683,24 +683,32 @@ public final class ClientCore<C> {
         if (!configuration.votes(replica)) {
             return;
         }
-        if (notice instanceof ReplicaNotice.ReadReply read) {
-            reads.receive(replica, read.number(), read.answer(), nowMicros);
-            flush(nowMicros);
-        } else if (notice instanceof ReplicaNotice.Busy busy && busy.client().equals(self)) {
-            if (busy.reason().equals(Admission.CATCHING_UP)) { // The others have often answered already.
-                choice.onCatchingUp(replica, nowMicros);
+        switch (notice) {
+            case ReplicaNotice.ReadReply(long number, var answer) -> {
+                reads.receive(replica, number, answer, nowMicros);
+                flush(nowMicros);
             }
-            sent.awaited(busy.firstOperation())
-                    .filter(envelope -> !envelope.isOverdue())
-                    .ifPresent(envelope -> refused(envelope, replica, busy.reason(), nowMicros));
-        } else if (notice instanceof ReplicaNotice.Spent spent
-                && spent.envelope().sender().equals(self)) {
-            sent.awaited(spent.envelope().firstOperation())
-                    .filter(envelope -> !envelope.isOverdue())
-                    .ifPresent(envelope ->
-                            onSpent(envelope, replica, spent.envelope().hasExpired(), nowMicros));
-        } else if (notice instanceof ReplicaNotice.Leader leader && choice.onHint(replica, leader.hint(), nowMicros)) {
-            askAllIf(envelope -> !envelope.wentTo(choice.leader()));
+            case ReplicaNotice.Busy busy
+            when busy.client().equals(self) -> {
+                if (busy.reason().equals(Admission.CATCHING_UP)) { // The others have often answered already.
+                    choice.onCatchingUp(replica, nowMicros);
+                }
+                sent.awaited(busy.firstOperation())
+                        .filter(envelope -> !envelope.isOverdue())
+                        .ifPresent(envelope -> refused(envelope, replica, busy.reason(), nowMicros));
+            }
+            case ReplicaNotice.Spent(var spent)
+            when spent.sender().equals(self) ->
+                sent.awaited(spent.firstOperation())
+                        .filter(envelope -> !envelope.isOverdue())
+                        .ifPresent(envelope -> onSpent(envelope, replica, spent.hasExpired(), nowMicros));
+            case ReplicaNotice.Busy _, ReplicaNotice.Spent _ -> {} // It concerns another instance.
+            case ReplicaNotice.Leader(var hint) -> {
+                if (choice.onHint(replica, hint, nowMicros)) {
+                    askAllIf(envelope -> !envelope.wentTo(choice.leader()));
+                }
+            }
+            case ReplicaNotice.EventHint _ -> {} // A subscription has its own receiver.
         }
     }
 

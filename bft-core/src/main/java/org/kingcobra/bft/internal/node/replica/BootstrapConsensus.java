@@ -91,18 +91,21 @@ final class BootstrapConsensus {
     }
 
     private void perform(Effect effect) {
-        if (effect instanceof Effect.Append append) {
-            io.log(append.entry());
-        } else if (effect instanceof Effect.Send send) {
-            io.send(send.to(), send.message());
-        } else if (effect instanceof Effect.Broadcast broadcast) {
-            IntStream.range(0, genesis.size().n())
-                    .filter(peer -> peer != id)
-                    .forEach(peer -> io.send(peer, broadcast.message()));
-        } else if (effect instanceof Effect.Deliver decided
-                && decided.decision().sequence() == 1) {
-            proof = Optional.of(new BootstrapProof(
-                    decided.decision(), decided.batch().envelopes().get(0)));
+        switch (effect) {
+            case Effect.Append(var entry) -> io.log(entry);
+            case Effect.Send(int to, var message) -> io.send(to, message);
+            case Effect.Broadcast(var message) ->
+                IntStream.range(0, genesis.size().n())
+                        .filter(peer -> peer != id)
+                        .forEach(peer -> io.send(peer, message));
+            case Effect.Deliver(var decision, var batch) -> {
+                if (decision.sequence() == 1) {
+                    proof = Optional.of(
+                            new BootstrapProof(decision, batch.envelopes().getFirst()));
+                }
+            }
+            // These need a replicated state, which does not exist yet.
+            case Effect.Behind _, Effect.Diverged _, Effect.Rejoin _, Effect.Stable _, Effect.Report _ -> {}
         }
     }
 

@@ -85,10 +85,11 @@ public final class FrameMeter {
     }
 
     private boolean isFreeProposal(Message message, ReplicaNode node) {
-        return (message instanceof Message.Propose propose
-                        && isFree(propose.vote().slot(), node))
-                || (message instanceof Message.ProposeDigests digests
-                        && isFree(digests.vote().slot(), node));
+        return switch (message) {
+            case Message.Propose(var vote, var _) -> isFree(vote.slot(), node);
+            case Message.ProposeDigests(var vote, var _) -> isFree(vote.slot(), node);
+            default -> false;
+        };
     }
 
     /** A replica that fetches a state executes nothing that would pay for the leader's proposals, so all are free. */

@@ -72,17 +72,23 @@ final class ReconfigurationHandler {
     }
 
     void receive(int peer, TransferMessage message, long nowMicros) {
-        if (message instanceof TransferMessage.NewestCheckpoint newest) {
-            newest.certificate().ifPresent(known -> heardOf(peer, known.slot().membership(), nowMicros));
-        } else if (message instanceof TransferMessage.AskLinks ask
-                && rateLimit.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
-            ByteString page = chain().linksAfter(ask.known());
-            if (!page.isEmpty() && rateLimit.take(peer, page.size(), nowMicros)) {
-                io.send(peer, new TransferMessage.FoundLinks(page));
+        switch (message) {
+            case TransferMessage.NewestCheckpoint(var certificate) ->
+                certificate.ifPresent(known -> heardOf(peer, known.slot().membership(), nowMicros));
+            case TransferMessage.AskLinks ask -> {
+                if (rateLimit.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
+                    ByteString page = chain().linksAfter(ask.known());
+                    if (!page.isEmpty() && rateLimit.take(peer, page.size(), nowMicros)) {
+                        io.send(peer, new TransferMessage.FoundLinks(page));
+                    }
+                }
             }
-        } else if (message instanceof TransferMessage.FoundLinks found
-                && rateLimit.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
-            learn(found.page());
+            case TransferMessage.FoundLinks found -> {
+                if (rateLimit.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
+                    learn(found.page());
+                }
+            }
+            default -> {} // This class only observes the state transfer.
         }
     }
 

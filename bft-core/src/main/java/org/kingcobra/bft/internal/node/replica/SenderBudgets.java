@@ -166,12 +166,13 @@ public final class SenderBudgets {
     }
 
     private static Optional<TransferMessage> requestOf(TransferMessage answer) {
-        if (answer instanceof TransferMessage.FoundChunk found) {
-            return Optional.of(new TransferMessage.AskChunk(found.sequence(), found.index()));
-        } else if (answer instanceof TransferMessage.FoundManifest found) {
-            return Optional.of(new TransferMessage.AskManifest(found.sequence()));
-        }
-        return Optional.empty();
+        return switch (answer) {
+            case TransferMessage.FoundChunk(long sequence, int index, var _) ->
+                Optional.of(new TransferMessage.AskChunk(sequence, index));
+            case TransferMessage.FoundManifest(long sequence, var _) ->
+                Optional.of(new TransferMessage.AskManifest(sequence));
+            default -> Optional.empty();
+        };
     }
 
     /** The time until the key's connections may read, or 0. A refund shortens a debt, but no pause for a malformed frame. */

@@ -66,14 +66,12 @@ final class ClientConnections {
 
         @Override
         public void notice(int replica, ReplicaNotice notice) {
-            if (notice instanceof ReplicaNotice.ReadReply read) {
-                out.accept(FrameKind.READ_REPLY, LinkCodec.encode(read));
-            } else if (notice instanceof ReplicaNotice.Busy busy) {
-                out.accept(FrameKind.BUSY, LinkCodec.encode(busy));
-            } else if (notice instanceof ReplicaNotice.Spent spent) {
-                out.accept(FrameKind.SPENT, LinkCodec.encode(spent));
-            } else if (notice instanceof ReplicaNotice.Leader leader) {
-                out.accept(FrameKind.LEADER, LinkCodec.encode(leader.hint()));
+            switch (notice) {
+                case ReplicaNotice.ReadReply read -> out.accept(FrameKind.READ_REPLY, LinkCodec.encode(read));
+                case ReplicaNotice.Busy busy -> out.accept(FrameKind.BUSY, LinkCodec.encode(busy));
+                case ReplicaNotice.Spent spent -> out.accept(FrameKind.SPENT, LinkCodec.encode(spent));
+                case ReplicaNotice.Leader(var hint) -> out.accept(FrameKind.LEADER, LinkCodec.encode(hint));
+                case ReplicaNotice.EventHint _ -> {} // A subscription has its own receiver.
             }
         }
     }

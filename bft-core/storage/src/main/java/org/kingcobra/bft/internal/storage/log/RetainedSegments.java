@@ -96,13 +96,14 @@ public final class RetainedSegments implements DecisionLog {
         segment.bytes += frameBytes;
         segment.highestSequence =
                 Math.max(segment.highestSequence, Retention.of(entry).sequence());
-        if (entry instanceof LogRecord.Wrote wrote) {
-            undecided
-                    .computeIfAbsent(wrote.write().slot().sequence(), _ -> new TreeMap<>())
-                    .put(wrote.batch().digest(), written(wrote.batch(), place));
-        } else if (entry instanceof LogRecord.Decided decided
-                && decided.decision().sequence() > last) {
-            addDecision(decided, segment, place);
+        switch (entry) {
+            case LogRecord.Wrote(var write, var batch) ->
+                undecided
+                        .computeIfAbsent(write.slot().sequence(), _ -> new TreeMap<>())
+                        .put(batch.digest(), written(batch, place));
+            case LogRecord.Decided decided
+            when decided.decision().sequence() > last -> addDecision(decided, segment, place);
+            default -> {}
         }
     }
 

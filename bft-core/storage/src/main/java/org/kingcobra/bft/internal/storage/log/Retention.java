@@ -11,23 +11,15 @@ import org.kingcobra.bft.internal.message.Slot;
  */
 record Retention(long sequence, Optional<RecordTopic> topic) {
     static Retention of(LogRecord entry) {
-        if (entry instanceof LogRecord.Wrote wrote) {
-            return until(wrote.write().slot().sequence());
-        } else if (entry instanceof LogRecord.Accepted accepted) {
-            return until(accepted.accept().slot().sequence());
-        } else if (entry instanceof LogRecord.Decided decided) {
-            return until(decided.decision().sequence());
-        } else if (entry instanceof LogRecord.Executed executed) {
-            return until(executed.sequence());
-        } else if (entry instanceof LogRecord.Stopped stopped) {
-            return newest(RecordTopic.Kind.STOPPED, stopped.stop().slot());
-        } else if (entry instanceof LogRecord.Led lead) {
-            return newest(RecordTopic.Kind.LED, lead.regency());
-        } else if (entry instanceof LogRecord.Entered entered) {
-            return newest(RecordTopic.Kind.ENTERED, entered.regency());
-        } else {
-            throw new IllegalArgumentException("unknown log record: " + entry);
-        }
+        return switch (entry) {
+            case LogRecord.Wrote wrote -> until(wrote.write().slot().sequence());
+            case LogRecord.Accepted accepted -> until(accepted.accept().slot().sequence());
+            case LogRecord.Decided decided -> until(decided.decision().sequence());
+            case LogRecord.Executed executed -> until(executed.sequence());
+            case LogRecord.Stopped(var stop) -> newest(RecordTopic.Kind.STOPPED, stop.slot());
+            case LogRecord.Led(var regency) -> newest(RecordTopic.Kind.LED, regency);
+            case LogRecord.Entered entered -> newest(RecordTopic.Kind.ENTERED, entered.regency());
+        };
     }
 
     private static Retention until(long sequence) {

@@ -87,12 +87,13 @@ public final class VoteRing {
 
     /** The part of a record that an audit needs, if there is one. */
     static Optional<LogRecord> forAudit(LogRecord entry) {
-        if (entry instanceof LogRecord.Decided decided) {
-            return Optional.of(new LogRecord.Decided(decided.decision(), Optional.empty()));
-        }
-        boolean isNeeded = entry instanceof LogRecord.Accepted
-                || (entry instanceof LogRecord.Entered entered && entered.sync().isPresent());
-        return isNeeded ? Optional.of(entry) : Optional.empty();
+        return switch (entry) {
+            case LogRecord.Decided decided -> Optional.of(new LogRecord.Decided(decided.decision(), Optional.empty()));
+            case LogRecord.Accepted _ -> Optional.of(entry);
+            case LogRecord.Entered entered when entered.sync().isPresent() -> Optional.of(entry);
+            case LogRecord.Entered _, LogRecord.Wrote _, LogRecord.Stopped _, LogRecord.Led _, LogRecord.Executed _ ->
+                Optional.empty();
+        };
     }
 
     private Optional<ByteString> frame(LogRecord entry) {

@@ -197,25 +197,24 @@ public final class StateTransfer {
 
     /** Requests go to the snapshot server. Responses go to the poll or the download. */
     private void onMessage(int peer, TransferMessage message) {
-        if (message instanceof TransferMessage.AskCheckpoint) {
-            server.askedForCheckpoint(peer);
-        } else if (message instanceof TransferMessage.NewestCheckpoint newest) {
-            if (poll.isPresent() && newest.certificate().stream().allMatch(this::isValid)) {
-                poll.get().add(peer, newest.certificate());
+        switch (message) {
+            case TransferMessage.AskCheckpoint _ -> server.askedForCheckpoint(peer);
+            case TransferMessage.NewestCheckpoint newest -> {
+                if (poll.isPresent() && newest.certificate().stream().allMatch(this::isValid)) {
+                    poll.get().add(peer, newest.certificate());
+                }
             }
-        } else if (message instanceof TransferMessage.AskManifest ask) {
-            server.askedForManifest(peer, ask.sequence(), nowMicros);
-        } else if (message instanceof TransferMessage.FoundManifest found) {
-            download.ifPresent(running -> running.received(peer, found, nowMicros));
-        } else if (message instanceof TransferMessage.AskChunk ask) {
-            server.askedForChunk(peer, ask, nowMicros);
-        } else if (message instanceof TransferMessage.FoundChunk found) {
-            download.ifPresent(running -> running.received(peer, found, nowMicros));
-        } else if (message instanceof TransferMessage.Gone gone) {
-            download.ifPresent(running -> running.received(peer, gone, nowMicros));
-        } else if (!(message instanceof TransferMessage.AskLinks || message instanceof TransferMessage.FoundLinks)) {
+            case TransferMessage.AskManifest(long sequence) -> server.askedForManifest(peer, sequence, nowMicros);
+            case TransferMessage.FoundManifest found ->
+                download.ifPresent(running -> running.received(peer, found, nowMicros));
+            case TransferMessage.AskChunk ask -> server.askedForChunk(peer, ask, nowMicros);
+            case TransferMessage.FoundChunk found ->
+                download.ifPresent(running -> running.received(peer, found, nowMicros));
+            case TransferMessage.Gone gone -> download.ifPresent(running -> running.received(peer, gone, nowMicros));
             // The replica itself handles the links of the configuration chain.
-            throw new IllegalArgumentException("unknown message: " + message);
+            case TransferMessage.AskLinks _, TransferMessage.FoundLinks _ -> {}
+            case TransferMessage.SignedRuling _, TransferMessage.BatchFinished _ ->
+                throw new IllegalArgumentException("expected a message of the state transfer, got " + message);
         }
     }
 

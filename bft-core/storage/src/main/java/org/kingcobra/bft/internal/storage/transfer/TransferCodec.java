@@ -21,45 +21,40 @@ public final class TransferCodec {
 
     public static ByteString encode(TransferMessage message) {
         TransferMessageProto.Builder encoded = TransferMessageProto.newBuilder();
-        if (message instanceof TransferMessage.AskCheckpoint) {
-            encoded.setAskCheckpoint(true);
-        } else if (message instanceof TransferMessage.NewestCheckpoint newest) {
-            NewestCheckpointProto.Builder proto = NewestCheckpointProto.newBuilder();
-            newest.certificate().ifPresent(known -> proto.setCertificate(MessageCodec.encode(known)));
-            encoded.setNewestCheckpoint(proto);
-        } else if (message instanceof TransferMessage.AskManifest ask) {
-            encoded.setAskManifest(ask.sequence());
-        } else if (message instanceof TransferMessage.FoundManifest found) {
-            ManifestProto.Builder manifest = ManifestProto.newBuilder()
-                    .setSummary(found.manifest().summary())
-                    .setPages(found.manifest().pages());
-            found.manifest().digests().forEach(chunk -> manifest.addDigests(chunk.bytes()));
-            encoded.setFoundManifest(FoundManifestProto.newBuilder()
-                    .setSequence(found.sequence())
-                    .setManifest(manifest));
-        } else if (message instanceof TransferMessage.AskChunk ask) {
-            encoded.setAskChunk(
-                    AskChunkProto.newBuilder().setSequence(ask.sequence()).setIndex(ask.index()));
-        } else if (message instanceof TransferMessage.FoundChunk found) {
-            encoded.setFoundChunk(FoundChunkProto.newBuilder()
-                    .setSequence(found.sequence())
-                    .setIndex(found.index())
-                    .setChunk(found.bytes()));
-        } else if (message instanceof TransferMessage.AskLinks ask) {
-            encoded.setAskLinks(ask.known());
-        } else if (message instanceof TransferMessage.FoundLinks found) {
-            encoded.setFoundLinks(found.page());
-        } else if (message instanceof TransferMessage.SignedRuling ruling) {
-            encoded.setSignedRuling(ruling.bytes());
-        } else if (message instanceof TransferMessage.BatchFinished finished) {
-            encoded.setBatchFinished(BatchFinishedProto.newBuilder()
-                    .setSequence(finished.sequence())
-                    .setBreakers(finished.breakers())
-                    .setIsCheckpointed(finished.isCheckpointed()));
-        } else if (message instanceof TransferMessage.Gone gone) {
-            encoded.setGone(gone.sequence());
-        } else {
-            throw new IllegalArgumentException("unknown message: " + message);
+        switch (message) {
+            case TransferMessage.AskCheckpoint _ -> encoded.setAskCheckpoint(true);
+            case TransferMessage.NewestCheckpoint(var certificate) -> {
+                NewestCheckpointProto.Builder proto = NewestCheckpointProto.newBuilder();
+                certificate.ifPresent(known -> proto.setCertificate(MessageCodec.encode(known)));
+                encoded.setNewestCheckpoint(proto);
+            }
+            case TransferMessage.AskManifest(var sequence) -> encoded.setAskManifest(sequence);
+            case TransferMessage.FoundManifest found -> {
+                ManifestProto.Builder manifest = ManifestProto.newBuilder()
+                        .setSummary(found.manifest().summary())
+                        .setPages(found.manifest().pages());
+                found.manifest().digests().forEach(chunk -> manifest.addDigests(chunk.bytes()));
+                encoded.setFoundManifest(FoundManifestProto.newBuilder()
+                        .setSequence(found.sequence())
+                        .setManifest(manifest));
+            }
+            case TransferMessage.AskChunk(var sequence, var index) ->
+                encoded.setAskChunk(
+                        AskChunkProto.newBuilder().setSequence(sequence).setIndex(index));
+            case TransferMessage.FoundChunk(var sequence, var index, var bytes) ->
+                encoded.setFoundChunk(FoundChunkProto.newBuilder()
+                        .setSequence(sequence)
+                        .setIndex(index)
+                        .setChunk(bytes));
+            case TransferMessage.AskLinks(var known) -> encoded.setAskLinks(known);
+            case TransferMessage.FoundLinks(var page) -> encoded.setFoundLinks(page);
+            case TransferMessage.SignedRuling(var bytes) -> encoded.setSignedRuling(bytes);
+            case TransferMessage.BatchFinished(var sequence, var breakers, var isCheckpointed) ->
+                encoded.setBatchFinished(BatchFinishedProto.newBuilder()
+                        .setSequence(sequence)
+                        .setBreakers(breakers)
+                        .setIsCheckpointed(isCheckpointed));
+            case TransferMessage.Gone(var sequence) -> encoded.setGone(sequence);
         }
         return encoded.build().toByteString();
     }
