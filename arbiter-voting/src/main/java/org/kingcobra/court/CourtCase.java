@@ -114,7 +114,7 @@ public record CourtCase(
      * @return the last of the panels
      */
     public Panel panel() {
-        return panels.get(panels.size() - 1);
+        return panels.getLast();
     }
 
     /**

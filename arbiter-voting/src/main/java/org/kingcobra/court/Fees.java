@@ -1,6 +1,5 @@
 package org.kingcobra.court;
 
-import com.google.common.collect.Lists;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
@@ -121,7 +120,7 @@ final class Fees {
     private void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId litigant, long warranty, Invocation call) {
         Deposit deposit = take(open, litigant);
         long total = deposit.paid + Math.min(deposit.credit, warranty);
-        List<ClientId> voters = Lists.reverse(open.panels()).stream()
+        List<ClientId> voters = open.panels().reversed().stream()
                 .flatMap(panel -> panel.ballots().stream())
                 .filter(ballot -> ballot.vote().isPresent() && ballot.vote().equals(outcome.majority()))
                 .map(Panel.Ballot::arbiter)

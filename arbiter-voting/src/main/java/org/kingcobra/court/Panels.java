@@ -97,7 +97,7 @@ final class Panels {
     private int seatsMin(CourtCase open, int round) {
         int first = open.panels().isEmpty()
                 ? cases.origin(open.number()).roll().seatsMin
-                : open.panels().get(0).seats();
+                : open.panels().getFirst().seats();
         return round > 0 ? first + 1 : Math.max(Math.min(first, CourtRules.SEATS), seatsMin(open.matter()));
     }
 

@@ -71,7 +71,7 @@ final class ReportingLines {
             ranking.set(new Ranking(keys));
         } else if (!change.isMember() && keys.contains(change.key())) {
             Collections.swap(keys, keys.indexOf(change.key()), keys.size() - 1);
-            keys.remove(keys.size() - 1);
+            keys.removeLast();
             ranking.set(new Ranking(keys));
         }
         schedule(call);

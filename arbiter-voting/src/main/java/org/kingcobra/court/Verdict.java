@@ -260,13 +260,13 @@ public record Verdict(
     }
 
     private static String votes(Decision decision) {
-        Panel panel = decision.panels.get(decision.panels.size() - 1);
+        Panel panel = decision.panels.getLast();
         return (decision.panels.size() > 1 ? " on appeal: " : ": ") + panel.count(Panel.Vote.UPHOLD) + " of "
                 + panel.seats() + " arbiters uphold it, and " + panel.count(Panel.Vote.REJECT) + " reject it.";
     }
 
     private static String error(Decision decision) {
-        Panel panel = decision.panels.get(decision.panels.size() - 1);
+        Panel panel = decision.panels.getLast();
         return " Such a panel errs in at most " + percent(panel.errorMillionths()) + " of its cases, if "
                 + decision.assumptions + ". That allows for " + count(panel.corruptMax(), "corrupt arbiter") + " among "
                 + count(panel.rollSize(), "candidate") + ".";

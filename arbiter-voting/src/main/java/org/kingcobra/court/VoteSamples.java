@@ -136,7 +136,7 @@ final class VoteSamples {
 
     /** An appeal skips the arbiters of the first panel, because their votes were known before it. */
     private void observe(Sitting sitting, Invocation call) {
-        List<Ballot> ballots = sitting.panels.get(sitting.panels.size() - 1).ballots();
+        List<Ballot> ballots = sitting.panels.getLast().ballots();
         Optional<Vote> majority = sitting.outcome.flatMap(Outcome::majority);
         List<ClientId> winners = ballots.stream()
                 .filter(ballot -> ballot.vote().equals(majority))
@@ -145,7 +145,7 @@ final class VoteSamples {
         for (Ballot ballot : ballots) {
             ClientId key = ballot.arbiter();
             boolean isKnown = sitting.panels.size() > 1
-                    && sitting.panels.get(0).ballot(key).isPresent();
+                    && sitting.panels.getFirst().ballot(key).isPresent();
             if (members.contains(key) && !isKnown) {
                 boolean isAtFault = majority.isPresent()
                         ? !ballot.vote().equals(majority) && takeDissent(key, winners)

@@ -70,7 +70,7 @@ public record LegacyImport(
         Map<LegacyMessage.Name, LegacyMessage> applied = new LinkedHashMap<>();
         List<Duplicate> duplicates = new ArrayList<>();
         List<Malformed> malformed = new ArrayList<>();
-        int records = (file.size() + RECORD_BYTES - 1) / RECORD_BYTES;
+        int records = Math.ceilDiv(file.size(), RECORD_BYTES);
         int replies = 0;
         int garbageTails = 0;
         for (int record = 0; record < records; record++) {

@@ -50,8 +50,7 @@ public final class MarketClient {
             return answer.value().filter(OfferPage::hasMore).isPresent()
                     ? offers(
                             new ListOffers(
-                                    query.type(),
-                                    Optional.of(found.get(found.size() - 1).provider())),
+                                    query.type(), Optional.of(found.getLast().provider())),
                             found)
                     : CompletableFuture.completedFuture(answer.with(List.copyOf(found)));
         });

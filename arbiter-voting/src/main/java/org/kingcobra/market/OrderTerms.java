@@ -1,7 +1,5 @@
 package org.kingcobra.market;
 
-import com.google.common.math.LongMath;
-import java.math.RoundingMode;
 import java.util.Optional;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Digest;
@@ -81,7 +79,6 @@ public record OrderTerms(
     }
 
     static long warranty(long price, Optional<Integer> percent, TypeTerms type) {
-        return LongMath.divide(
-                price * percent.orElse(type.isDisputable() ? DEFAULT_WARRANTY_PERCENT : 0), 100, RoundingMode.CEILING);
+        return Math.ceilDiv(price * percent.orElse(type.isDisputable() ? DEFAULT_WARRANTY_PERCENT : 0), 100);
     }
 }

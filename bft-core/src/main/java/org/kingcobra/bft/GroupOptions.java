@@ -136,7 +136,7 @@ public final class GroupOptions {
     public Optional<ClientId> authority() {
         return values.authority
                 .filter(all -> all.parties().isEmpty())
-                .map(all -> all.keys().get(0));
+                .map(all -> all.keys().getFirst());
     }
 
     /**

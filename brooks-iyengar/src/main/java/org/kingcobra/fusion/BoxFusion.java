@@ -54,7 +54,7 @@ public final class BoxFusion {
      *     sensors
      */
     public static BoxResult outerBound(FusionParameters parameters, List<Box> present) {
-        int dimensions = present.isEmpty() ? 1 : present.get(0).dimensions();
+        int dimensions = present.isEmpty() ? 1 : present.getFirst().dimensions();
         requireShape(parameters, present, dimensions);
         if (present.size() < parameters.needed()) {
             return new TooFewReadings(present.size(), parameters.needed());

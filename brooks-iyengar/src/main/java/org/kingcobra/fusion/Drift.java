@@ -110,7 +110,7 @@ public record Drift(long offsetMicros, int rounds, int score) {
             // Coarse sensors round to neighboring steps for hours, however close their true values are.
             standsOut &= Math.abs(sums[i] - medianSum) > resolution;
             Drift before = states.get(i);
-            int score = Math.max(0, Math.min(2 * LASTING_ROUNDS, before.score + (standsOut ? 1 : -1)));
+            int score = Math.clamp(before.score + (standsOut ? 1L : -1L), 0, 2 * LASTING_ROUNDS);
             next.add(new Drift(offsets[i], before.roundsAfter(), score));
         }
         return next;

@@ -63,7 +63,7 @@ final class FreezeIndex {
                     .forEach(account -> set(account.getKey(), account.getValue().frozenBy()));
             return Done.DONE;
         });
-        continueAt(accounts.after(some.get(some.size() - 1).getKey()).first().map(Map.Entry::getKey), call);
+        continueAt(accounts.after(some.getLast().getKey()).first().map(Map.Entry::getKey), call);
     }
 
     private void continueAt(Optional<AccountKey> next, Invocation call) {

@@ -128,7 +128,7 @@ public final class MacClient {
      */
     public CompletableFuture<Answer<MacCoin>> receive(CoinId id) {
         return then(client.submit(new HoldersOf(List.of(id)).in(asset)), coins -> {
-            CoinState coin = coins.get(0);
+            CoinState coin = coins.getFirst();
             if (!coin.holder().equals(Optional.of(id()))) {
                 return refused(LedgerStatus.NOT_THE_OWNER);
             }
@@ -168,7 +168,7 @@ public final class MacClient {
     /** The value that a participant can spend. */
     public CompletableFuture<Answer<Long>> balance(ClientId participant) {
         return client.submit(new BalancesOf(List.of(participant)).in(asset))
-                .thenApply(answer -> answer.map(balances -> balances.get(0).value()));
+                .thenApply(answer -> answer.map(balances -> balances.getFirst().value()));
     }
 
     /**

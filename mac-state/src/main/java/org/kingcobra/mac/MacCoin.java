@@ -57,7 +57,7 @@ public final class MacCoin {
         return owner.transaction()
                 .pay(this, receiver)
                 .submit()
-                .thenApply(answer -> answer.map(payments -> payments.get(0)));
+                .thenApply(answer -> answer.map(payments -> payments.getFirst()));
     }
 
     /** Transfers the coin to its own holder. That invalidates everything that was signed at its previous hop. */

@@ -36,12 +36,12 @@ public record Trail(CoinId coin, Digest head, List<Hop> hops, boolean isTruncate
 
     /** Whether this page reaches back to the mint. */
     public boolean isComplete() {
-        return !hops.isEmpty() && hops.get(hops.size() - 1).payment().kind() == Payment.Kind.MINTED;
+        return !hops.isEmpty() && hops.getLast().payment().kind() == Payment.Kind.MINTED;
     }
 
     /** The coin, payment and head with which the next page begins; empty at the mint, at a concealed hop, or if this page has no hops. */
     public Optional<Hop.Source> next() {
-        return hops.isEmpty() ? Optional.empty() : hops.get(hops.size() - 1).sourceOf(coinAt(hops.size() - 1));
+        return hops.isEmpty() ? Optional.empty() : hops.getLast().sourceOf(coinAt(hops.size() - 1));
     }
 
     /**

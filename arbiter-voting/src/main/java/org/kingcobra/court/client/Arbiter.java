@@ -159,7 +159,7 @@ public final class Arbiter {
     }
 
     private Optional<Command<Done>> seal(CourtCase open) {
-        Digest salt = salt(secrets.get(0), open);
+        Digest salt = salt(secrets.getFirst(), open);
         Vote vote = Optional.ofNullable(votes.getIfPresent(salt)).orElseGet(() -> judge.judge(open.matter()));
         votes.put(salt, vote);
         return Optional.of(new SealVote(open.number(), open.panels().size() - 1, Panel.seal(client.id(), vote, salt)));

@@ -194,7 +194,7 @@ public final class Litigant {
                     ? client.submit(nonceCommand(open))
                     : refusal(
                             CourtStatus.NOT_YOUR_TURN,
-                            "the case waits for the nonce of " + open.awaited().get(0));
+                            "the case waits for the nonce of " + open.awaited().getFirst());
         });
     }
 

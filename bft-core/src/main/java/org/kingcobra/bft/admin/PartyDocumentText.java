@@ -46,7 +46,7 @@ record PartyDocumentText(String title, List<String> fields) {
             checkArgument(bytes.length <= BYTES_MAX, "the file has surplus text: expected at most %s bytes", BYTES_MAX);
             List<String> lines = linesOf(new String(bytes, StandardCharsets.UTF_8));
             checkArgument(
-                    lines.size() == fields.size() + 1 && lines.get(0).equals(title),
+                    lines.size() == fields.size() + 1 && lines.getFirst().equals(title),
                     "expected the line '%s', then %s fields, and no other text",
                     title,
                     fields.size());

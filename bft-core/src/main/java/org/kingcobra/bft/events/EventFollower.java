@@ -391,7 +391,7 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     private boolean readsAllSubjects() {
-        return ReadEvents.isForAllSubjects(query.topics().get(0));
+        return ReadEvents.isForAllSubjects(query.topics().getFirst());
     }
 
     private long nanoTime() {

@@ -79,7 +79,7 @@ public record Split(long batch, boolean isExact, boolean isOfStates, List<List<I
                             isExact,
                             isOfStates,
                             sides,
-                            causeOf(sides.get(0).size(), digests.row(batch).size(), size)));
+                            causeOf(sides.getFirst().size(), digests.row(batch).size(), size)));
         });
     }
 

@@ -459,7 +459,7 @@ final class LossyClient implements UntypedClient, VirtualTime {
                 receipt = harness.receipt(envelope);
                 return receipt.reply();
             }
-            Reply result = harness.order(envelope).get(0);
+            Reply result = harness.order(envelope).getFirst();
             harness.endorse();
             return result;
         }

@@ -3,7 +3,6 @@ package org.kingcobra.bft.time;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -162,7 +161,7 @@ public final class CausalGraph {
         }
         List<String> path = new ArrayList<>(walked);
         path.add(at);
-        return Lists.reverse(path.subList(path.indexOf(at), path.size()));
+        return path.subList(path.indexOf(at), path.size()).reversed();
     }
 
     private String firstUnstamped(Set<String> names) {

@@ -26,7 +26,7 @@ public final class EventNetClient {
 
     /** Reads one event that the net still keeps. */
     public CompletableFuture<Answer<RecordedEvent>> event(NetId net, EventId id) {
-        return then(client.submit(new GetEvents(net, id, id.number())), page -> done(page.get(0)));
+        return then(client.submit(new GetEvents(net, id, id.number())), page -> done(page.getFirst()));
     }
 
     /**
@@ -60,7 +60,7 @@ public final class EventNetClient {
         }
         return then(client.submit(new GetEvents(net, next, newest.get(next.process()))), page -> {
             found.addAll(page);
-            long last = page.get(page.size() - 1).id().number();
+            long last = page.getLast().id().number();
             return collect(net, newest, new EventId(next.process(), last + 1), found);
         });
     }

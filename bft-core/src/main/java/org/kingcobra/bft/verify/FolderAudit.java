@@ -130,7 +130,7 @@ final class FolderAudit {
             throw new IOException("the folders belong to " + (groups == 0 ? "no group" : groups + " different groups")
                     + ": specify the data folders of replicas, and their group's own group.yaml");
         }
-        return stated.get(0).genesisOnly();
+        return stated.getFirst().genesisOnly();
     }
 
     /** Adds the configurations that the folders prove, as far as they agree. The branches of a fork may have different ones. */
@@ -268,7 +268,7 @@ final class FolderAudit {
         if (sides.isEmpty()) {
             return Optional.empty();
         }
-        Slot slot = sides.get(0).decision().slot();
+        Slot slot = sides.getFirst().decision().slot();
         List<Branch> branches = sides.stream()
                 .map(side -> new Branch(
                         side.decision().digest(),

@@ -105,7 +105,7 @@ final class ProofCheck {
                 .map(part -> CoseReceipt.decode(part, entry.group()))
                 .toList();
         Signers signers = signers(receipts.stream().map(CoseReceipt::signer).toList());
-        Attestation batch = signedBatch(receipts.get(0), parts.get(1));
+        Attestation batch = signedBatch(receipts.getFirst(), parts.get(1));
         checkArgument(batch.getSequence() == entry.sequence(), "its entry and its signatures name different batches");
         for (CoseReceipt receipt : receipts.subList(1, receipts.size())) {
             checkArgument(signedBatch(receipt, parts.get(1)).equals(batch), "its signers disagree about the batch");
@@ -119,7 +119,7 @@ final class ProofCheck {
                     throw new IllegalArgumentException("its request is invalid: " + reason);
                 });
         Reply reply = reply(envelope, entry.leaf());
-        RequestedOperation sent = envelope.operations().get(0);
+        RequestedOperation sent = envelope.operations().getFirst();
         Optional<UserRequest> user = UserRequest.verify(chain.groupId(), envelope.client(), sent, signatures)
                 .filter(_ -> !UserRequest.refusesDelivery(reply));
         RequestedOperation asked = user.map(UserRequest::operation).orElse(sent);
@@ -216,7 +216,7 @@ final class ProofCheck {
                 .filter(known -> keys.size() >= known.size().quorum())
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "it needs " + candidates.get(0).size().quorum() + " signers, and has " + keys.size()));
+                        "it needs " + candidates.getFirst().size().quorum() + " signers, and has " + keys.size()));
         Configuration newest = chain.newest();
         return new Signers(
                 configuration,

@@ -49,7 +49,7 @@ public final class FusionClient {
     private CompletableFuture<Answer<Reading>> counted(
             FusionConfig config, Reading reading, Answer<List<FusionStatus>> submitted) {
         if (submitted.isDone()) {
-            FusionStatus status = submitted.orThrow().get(0);
+            FusionStatus status = submitted.orThrow().getFirst();
             return CompletableFuture.completedFuture(
                     status == FusionStatus.ACCEPTED ? Answer.done(reading) : Answer.refused(Statuses.of(status), ""));
         }

@@ -79,7 +79,7 @@ final class FusionLimits {
      */
     static int keptResultsMax(int sensors, int channels) {
         int readings = Math.min(STORED_READINGS_PER_CHANNEL, SHARED_STORED_READINGS / channels);
-        return Math.max(KEPT_RESULTS_MIN, Math.min(KEPT_RESULTS_MAX, readings / sensors));
+        return Math.clamp(readings / sensors, KEPT_RESULTS_MIN, KEPT_RESULTS_MAX);
     }
 
     /** How many rounds of a channel with a period its grace may cover. The storage quota limits overdue rounds. */

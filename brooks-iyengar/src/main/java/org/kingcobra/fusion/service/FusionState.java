@@ -261,7 +261,7 @@ final class FusionState {
                 results.withPrefix(channel.name()).before(channel.round(next));
         List<RoundKey> oldest = closed.keys().limit(kept - keptMax).toList();
         if (!oldest.isEmpty()) {
-            closed.upTo(oldest.get(oldest.size() - 1)).clear();
+            closed.upTo(oldest.getLast()).clear();
         }
         int left = kept - oldest.size();
         check(left <= keptMax + FusionLimits.OPEN_ROUNDS_MAX, "%s results of %s are kept", left, channel.name());

@@ -40,7 +40,7 @@ public sealed interface Shape {
                 case BYTES -> ByteString.EMPTY;
             };
         } else if (shape instanceof Enumeration enumeration) {
-            return enumeration.constants().get(0);
+            return enumeration.constants().getFirst();
         } else if (shape instanceof Converted converted && converted.scalar() == Scalar.INT32) {
             return converted.fromScalar().apply(0);
         } else if (shape instanceof ListOf list) {

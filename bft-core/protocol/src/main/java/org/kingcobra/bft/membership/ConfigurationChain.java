@@ -113,7 +113,7 @@ public final class ConfigurationChain {
 
     /** The last configuration of this chain. The group may have a later one. */
     public Configuration newest() {
-        return links.get(links.size() - 1).configuration();
+        return links.getLast().configuration();
     }
 
     /** The configuration with this number; empty if the chain lacks it. */

@@ -1,9 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
-import com.google.common.math.IntMath;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +99,7 @@ final class BatchFingerprints implements ReplicatedCollection {
 
     @Override
     public List<Page> pages() {
-        return IntStream.range(0, IntMath.divide(size, pageElements, RoundingMode.CEILING))
+        return IntStream.range(0, Math.ceilDiv(size, pageElements))
                 .mapToObj(number -> unchanged.computeIfAbsent(number, this::encode))
                 .toList();
     }

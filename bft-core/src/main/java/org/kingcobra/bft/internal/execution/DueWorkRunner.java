@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.execution;
 
 import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
-import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -81,7 +80,7 @@ final class DueWorkRunner {
         env.meter().dueWork().end(runs);
         long[] doneMicros = new long[env.services().count()];
         Arrays.fill(doneMicros, nowMicros);
-        Lists.reverse(due).forEach(waiting -> doneMicros[waiting.position] = waiting.dueMicros - 1);
+        due.reversed().forEach(waiting -> doneMicros[waiting.position] = waiting.dueMicros - 1);
         for (int position = 0; position < doneMicros.length; position++) {
             if (!failed.get(position) && doneMicros[position] > 0) {
                 var unusedSuccess = caller.call(position, doneMicros[position], Service::onTime);

@@ -31,16 +31,16 @@ public final class MerkleTree {
                 above.add(inner(level.get(i), level.get(i + 1)));
             }
             if (level.size() % 2 == 1) {
-                above.add(level.get(level.size() - 1));
+                above.add(level.getLast());
             }
             levels.add(above);
             level = above;
         }
-        root = level.isEmpty() ? Digest.of(ByteString.EMPTY) : level.get(0);
+        root = level.isEmpty() ? Digest.of(ByteString.EMPTY) : level.getFirst();
     }
 
     public int leafCount() {
-        return levels.get(0).size();
+        return levels.getFirst().size();
     }
 
     public Digest root() {

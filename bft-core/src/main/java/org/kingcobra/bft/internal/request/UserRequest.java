@@ -110,7 +110,7 @@ public record UserRequest(ClientId portal, Envelope signed) {
     }
 
     public RequestedOperation request() {
-        return signed.operations().get(0);
+        return signed.operations().getFirst();
     }
 
     /** The operation as it would be in an envelope that the user sends itself. */

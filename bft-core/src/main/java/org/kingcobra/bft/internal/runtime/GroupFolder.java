@@ -354,7 +354,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             return "without an authority. To give it one, move its state to a new folder with Backups.recover";
         }
         return genesis.charter().parties().isEmpty()
-                ? "with the authority " + genesis.authorityKeys().get(0)
+                ? "with the authority " + genesis.authorityKeys().getFirst()
                         + ". Pass that key to withAuthority, or none. GroupAuthority.transferTo rotates it"
                 : "with the parties " + genesis.charter().parties() + " and the threshold "
                         + genesis.authorityThreshold() + ". Specify those, or choose another folder";

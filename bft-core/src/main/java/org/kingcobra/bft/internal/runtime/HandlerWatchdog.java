@@ -124,8 +124,7 @@ public final class HandlerWatchdog implements HandlerObserver {
     /** A handler's objects may outlast its error, in a field of its service. Storing the vote then needs a few free heap regions. */
     private static final AtomicReference<byte @Nullable []> RESERVE = new AtomicReference<>();
 
-    private static final int RESERVE_BYTES =
-            (int) Math.min(64 << 20, Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 512));
+    private static final int RESERVE_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 512, 2 << 20, 64 << 20);
 
     private final String subject;
     private final Limit limit;

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.runtime;
 
-import com.google.common.math.LongMath;
-import java.math.RoundingMode;
 import java.util.Optional;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 
@@ -46,6 +44,6 @@ record HeapCheck(HeapShares heap, ExecutionLimits limits) {
 
     private String advice(String problem) {
         return "its Java heap of " + (heap.heapBytes() >> 20) + " MiB " + problem + ": start Java with -Xmx"
-                + LongMath.divide(limits.heapBytes() * heap.replicas(), 1 << 20, RoundingMode.CEILING) + "m";
+                + Math.ceilDiv(limits.heapBytes() * heap.replicas(), 1 << 20) + "m";
     }
 }

@@ -7,8 +7,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -29,7 +29,7 @@ public final class RoundRobinQueues<K, T> {
     }
 
     /** The owner whose turn it is comes first. No queue is empty. */
-    private final Map<K, Fifo<T>> byOwner = new LinkedHashMap<>();
+    private final SequencedMap<K, Fifo<T>> byOwner = new LinkedHashMap<>();
 
     private final ToLongFunction<T> sizeOf;
     private long length;
@@ -92,12 +92,12 @@ public final class RoundRobinQueues<K, T> {
 
     /** The oldest item of the owner whose turn it is, if any queue exists. */
     public T peek() {
-        return byOwner.values().iterator().next().items.element();
+        return byOwner.firstEntry().getValue().items.element();
     }
 
     /** The owner whose turn it is, if any queue exists. Its next turn follows those of all others. */
     public K takeTurn() {
-        K owner = byOwner.keySet().iterator().next();
+        K owner = byOwner.firstEntry().getKey();
         if (byOwner.size() > 1) {
             byOwner.put(owner, requireNonNull(byOwner.remove(owner)));
         }

@@ -48,7 +48,7 @@ final class BftSmartGroup extends LocalGroup<BftSmartReplica> {
 
     /** While agreed time is old, only the replicas' envelopes reach the engine. A client repeats its own (rule 12). */
     private boolean mayBeOrdered(ByteString envelope) {
-        return isTimeFresh() || replicas().get(0).isOfReplica(envelope);
+        return isTimeFresh() || replicas().getFirst().isOfReplica(envelope);
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class BftSmartProvider implements EngineProvider {
                 .toList();
         try {
             return new BftSmartGroup(
-                    members.get(0).genesis(), replicas, startEngine(replicas, options.settings()), options);
+                    members.getFirst().genesis(), replicas, startEngine(replicas, options.settings()), options);
         } catch (GroupStartException e) {
             throw new GroupStartException("the engine " + NAME + " did not start: " + e.getMessage(), e);
         }

@@ -53,7 +53,7 @@ final class LeaderWatch extends RequestsTimer {
             return;
         }
         long limitNanos = timeoutNanos << Math.min(suspicions, DOUBLINGS_MAX);
-        long quietNanos = now - Math.max(quietSinceNanos, oldest.get(0).receptionTime);
+        long quietNanos = now - Math.max(quietSinceNanos, oldest.getFirst().receptionTime);
         if (quietNanos >= limitNanos) {
             suspicions++;
             quietSinceNanos = now;

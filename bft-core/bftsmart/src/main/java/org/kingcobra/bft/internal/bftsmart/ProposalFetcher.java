@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
@@ -39,7 +40,7 @@ final class ProposalFetcher {
     private final VoteBuffer voteBuffer;
     private final long keptBytesMax;
     private final long fetchDelayNanos;
-    private final Map<Integer, byte[]> kept = new LinkedHashMap<>();
+    private final SequencedMap<Integer, byte[]> kept = new LinkedHashMap<>();
     private final Set<Served> served = new HashSet<>();
     private long keptBytes;
     private int waitingFor = -1;
@@ -63,7 +64,7 @@ final class ProposalFetcher {
             keptBytes += value.length;
         }
         while ((keptBytes > keptBytesMax && kept.size() > KEPT_VALUES_MIN) || kept.size() > KEPT_VALUES_MAX) {
-            int oldest = kept.keySet().iterator().next();
+            int oldest = kept.firstEntry().getKey();
             keptBytes -= requireNonNull(kept.remove(oldest)).length;
             served.removeIf(request -> request.instance() <= oldest);
         }

@@ -39,7 +39,7 @@ public final class Currencies {
         table.lines()
                 .map(Splitter.on(' ')::splitToList)
                 .forEach(words ->
-                        words.stream().skip(1).forEach(code -> digits.put(code, Integer.valueOf(words.get(0)))));
+                        words.stream().skip(1).forEach(code -> digits.put(code, Integer.valueOf(words.getFirst()))));
         return digits.buildOrThrow();
     }
 

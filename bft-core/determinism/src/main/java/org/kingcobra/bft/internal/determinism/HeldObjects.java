@@ -186,7 +186,8 @@ final class HeldObjects {
             return;
         }
         if (candidates.size() == 1) {
-            reached.addLambda(candidates.get(0).maker(), candidates.get(0).lambda());
+            reached.addLambda(
+                    candidates.getFirst().maker(), candidates.getFirst().lambda());
         } else {
             files.unchecked()
                     .add(host.name.replace('/', '.') + " has several lambdas of the type "

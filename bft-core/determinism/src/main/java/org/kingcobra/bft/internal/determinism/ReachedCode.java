@@ -300,7 +300,7 @@ final class ReachedCode {
         return call.code().method().name.equals("<init>")
                 && call.flow()
                         .sources(call.instruction(), 0)
-                        .contains(call.flow().parameters().get(0));
+                        .contains(call.flow().parameters().getFirst());
     }
 
     private void link(CodeSite site, String receiver) {

@@ -41,9 +41,7 @@ public record StopDataBody(Optional<Certificate> stable, List<Certificate> execu
 
     /** The last sequence that the sender has executed. */
     public long executedSequence() {
-        return executed.isEmpty()
-                ? stableSequence()
-                : executed.get(executed.size() - 1).sequence();
+        return executed.isEmpty() ? stableSequence() : executed.getLast().sequence();
     }
 
     /**
@@ -75,7 +73,7 @@ public record StopDataBody(Optional<Certificate> stable, List<Certificate> execu
     /** A correct replica has cast no vote beyond this bound, even if a crash has set it back to an older checkpoint. */
     private boolean isNear(long logLength) {
         long most = executedSequence() + 2 * logLength;
-        return undecided.isEmpty() || undecided.get(undecided.size() - 1).sequence() <= most;
+        return undecided.isEmpty() || undecided.getLast().sequence() <= most;
     }
 
     /** Whether a certificate is valid, and of this membership or an earlier one. */

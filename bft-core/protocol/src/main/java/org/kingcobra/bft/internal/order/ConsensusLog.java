@@ -118,10 +118,10 @@ final class ConsensusLog {
 
     /** The index of the first instance that is not below the sequence, or the size of the list. */
     private int indexOf(long sequence) {
-        if (instances.isEmpty() || sequence <= instances.get(0).sequence) {
+        if (instances.isEmpty() || sequence <= instances.getFirst().sequence) {
             return 0;
         }
-        long index = Math.min(sequence - instances.get(0).sequence, instances.size());
+        long index = Math.min(sequence - instances.getFirst().sequence, instances.size());
         while (instances.get((int) index - 1).sequence >= sequence) {
             index--; // The list has a gap.
         }

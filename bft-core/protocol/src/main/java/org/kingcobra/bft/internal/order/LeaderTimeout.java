@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.order;
 
-import com.google.common.primitives.Longs;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
@@ -90,7 +89,7 @@ final class LeaderTimeout {
 
     private long stretched(int roundTrips) {
         long leastMicros = settings.leaderTimeoutMicros();
-        return Longs.constrainToRange(roundTrips * roundTripMicros.getAsLong(), leastMicros, STRETCH_MAX * leastMicros);
+        return Math.clamp(roundTrips * roundTripMicros.getAsLong(), leastMicros, STRETCH_MAX * leastMicros);
     }
 
     private long doubled(long micros) {

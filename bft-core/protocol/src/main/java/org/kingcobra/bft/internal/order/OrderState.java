@@ -113,7 +113,7 @@ final class OrderState {
     /** The sequence of the configuration's first checkpoint; 0 for the genesis. */
     long firstCheckpoint() {
         long interval = settings.checkpointInterval();
-        return (roster.configuredAt() + interval - 1) / interval * interval;
+        return Math.ceilDiv(roster.configuredAt(), interval) * interval;
     }
 
     /** Whether a checkpoint of this configuration is stable, so that this replica needs no earlier one. */

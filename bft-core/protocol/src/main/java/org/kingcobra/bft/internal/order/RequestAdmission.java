@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
@@ -59,7 +60,7 @@ public final class RequestAdmission {
     private final PeerRateLimit throttledParties = new PeerRateLimit(1, 1_000_000);
 
     /** Envelopes to all replicas that were executed and answered here before they arrived, oldest first. */
-    private final Set<Digest> overtaken = new LinkedHashSet<>();
+    private final SequencedSet<Digest> overtaken = new LinkedHashSet<>();
 
     private final PeerRateLimit overtakenAnswers;
     private long executedMicros = Long.MIN_VALUE;
@@ -205,7 +206,7 @@ public final class RequestAdmission {
                 overtaken.add(digest);
             }
             if (overtaken.size() > OVERTAKEN_KEPT_MAX) {
-                overtaken.remove(overtaken.iterator().next());
+                overtaken.removeFirst();
             }
         }
         work.stream().filter(done -> !done.isFinished()).forEach(done -> overtaken.remove(done.envelope()));

@@ -56,7 +56,7 @@ public final class TimeFreshness {
             periodMicros = sample.periodMicros();
             samples.add(sample);
             while (samples.size() > 1 && samples.get(1).atMicros() <= sample.atMicros() - ageLimitMicros()) {
-                samples.remove(0);
+                samples.removeFirst();
             }
         }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -71,7 +72,7 @@ public final class RequestPool {
     private final int batchBytesMax;
 
     /** The envelopes from clients, oldest first. */
-    private final Map<Digest, Pending> pending = new LinkedHashMap<>();
+    private final SequencedMap<Digest, Pending> pending = new LinkedHashMap<>();
 
     private final FairQueue queue = new FairQueue(this::costSteps);
     private final Map<Digest, Proposed> proposed = new LinkedHashMap<>();
@@ -83,7 +84,7 @@ public final class RequestPool {
      * The steps for each KiB that the keys' envelopes have taken lately, the least recent key first. The entry of a party
      * stands for its keys that have none, and only these change it.
      */
-    private final Map<ClientId, Long> stepsPerKiB = new LinkedHashMap<>();
+    private final SequencedMap<ClientId, Long> stepsPerKiB = new LinkedHashMap<>();
 
     private long bytes;
     private long arrivals;
@@ -186,7 +187,7 @@ public final class RequestPool {
      */
     private long fill(List<Request> batch, long sequence) {
         int positions = batchEnvelopesMax - queue.firstOfReplicas().size();
-        long batchBytes = batch.isEmpty() ? 0 : batch.get(0).envelope().size();
+        long batchBytes = batch.isEmpty() ? 0 : batch.getFirst().envelope().size();
         Map<ClientId, Long> stepsByParty = new LinkedHashMap<>();
         batch.forEach(forwarded -> stepsByParty.put(forwarded.account(), costSteps(forwarded)));
         Set<ClientId> skipped = new LinkedHashSet<>();
@@ -333,7 +334,7 @@ public final class RequestPool {
         stepsPerKiB.put(account, own != null && ofAccount != null ? ofAccount : expected);
         stepsPerKiB.put(client, expected);
         while (stepsPerKiB.size() > KNOWN_KEYS_MAX) {
-            stepsPerKiB.remove(stepsPerKiB.keySet().iterator().next());
+            stepsPerKiB.pollFirstEntry();
         }
     }
 
@@ -358,9 +359,7 @@ public final class RequestPool {
     }
 
     private Optional<Pending> first() {
-        return pending.isEmpty()
-                ? Optional.empty()
-                : Optional.of(pending.values().iterator().next());
+        return Optional.ofNullable(pending.firstEntry()).map(Map.Entry::getValue);
     }
 
     private void watch(long nowMicros) {

@@ -212,7 +212,7 @@ public final class BackupTaker {
         // Up to 2f replicas may not know yet that the key has joined the authority.
         if (refusals.size() >= asked.size().responsive()) {
             throw new IOException("the replicas refuse the backup: "
-                    + CharMatcher.inRange(' ', '~').retainFrom(refusals.get(0)));
+                    + CharMatcher.inRange(' ', '~').retainFrom(refusals.getFirst()));
         }
         group = group.knowing(Collections2.transform(responses, BackupResponse::getLinks));
         long newest = group.chain().newest().number();

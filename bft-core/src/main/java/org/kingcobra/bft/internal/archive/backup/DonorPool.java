@@ -88,7 +88,7 @@ final class DonorPool {
                 questions(Stream.of(new AskManifest(sequence))),
                 response -> answers(response, FoundManifest.class).map(FoundManifest::manifest),
                 (i, found) -> found.digest().equals(checkpoint.digest()));
-        Manifest manifest = manifests.get(0);
+        Manifest manifest = manifests.getFirst();
         if (StateSummary.parseFrom(manifest.summary()).getSpacesCount() == 0) {
             throw new IOException("a service failed to write its snapshot at batch " + sequence
                     + ": read a replica's log, and fix the service");

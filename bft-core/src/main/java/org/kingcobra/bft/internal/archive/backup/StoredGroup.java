@@ -137,7 +137,7 @@ public final class StoredGroup {
         List<StoredHistory> proven = sources.stream()
                 .filter(each -> each.isSigned(recordOf(each).chain()))
                 .toList();
-        StoredHistory first = (proven.isEmpty() ? sources : proven).get(0);
+        StoredHistory first = (proven.isEmpty() ? sources : proven).getFirst();
         for (StoredHistory other : proven) {
             if (!other.historyId().equals(first.historyId())) {
                 throw new IOException(first.source() + " and " + other.source() + " hold several histories, "
@@ -406,7 +406,7 @@ public final class StoredGroup {
                 return state.get();
             }
         }
-        return unexecuted(from.get(0), mounts, Optional.empty());
+        return unexecuted(from.getFirst(), mounts, Optional.empty());
     }
 
     /** Empty unless a quorum has signed the checkpoint, and its source holds that state. */

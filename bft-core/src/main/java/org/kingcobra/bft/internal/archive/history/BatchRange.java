@@ -76,7 +76,7 @@ record BatchRange(ChainPoint start, List<Step> steps, Optional<HistoryCheckpoint
     }
 
     ChainPoint end() {
-        return steps.isEmpty() ? start : steps.get(steps.size() - 1).after();
+        return steps.isEmpty() ? start : steps.getLast().after();
     }
 
     /** Whether the point is the start, or follows one of the batches. */

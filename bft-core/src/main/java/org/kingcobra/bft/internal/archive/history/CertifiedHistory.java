@@ -103,7 +103,7 @@ public final class CertifiedHistory {
     }
 
     HistoryProof.Span newest() {
-        return spans.get(spans.size() - 1);
+        return spans.getLast();
     }
 
     /** After the newest checkpoint, a quorum has signed only the requests. A recovery settles all batches before it. */
@@ -139,7 +139,7 @@ public final class CertifiedHistory {
         return pieces.isEmpty()
                 ? (lastBatch() == newest().end().sequence() ? newest().end() : ChainPoint.startOf(newest().group()))
                         .head()
-                : read(pieces.get(pieces.size() - 1)).end().head();
+                : read(pieces.getLast()).end().head();
     }
 
     /** Returns this history, unless it ends with damage, or before a batch that was named. */

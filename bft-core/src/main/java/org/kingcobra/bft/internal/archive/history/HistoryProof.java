@@ -76,7 +76,7 @@ final class HistoryProof {
         ChainPoint end() {
             return pieces.isEmpty()
                     ? checkpoint.map(SignedHead::point).orElse(ChainPoint.startOf(group))
-                    : pieces.get(pieces.size() - 1).end();
+                    : pieces.getLast().end();
         }
     }
 
@@ -107,7 +107,7 @@ final class HistoryProof {
         after = Math.max(start.sequence(), first - 1);
         chain = group.chain();
         List<HistoryFolder> folders = foldersOf(parents, group);
-        historyId = group.historyId().orElseGet(() -> folders.get(0).historyId());
+        historyId = group.historyId().orElseGet(() -> folders.getFirst().historyId());
         List<Path> files = new ArrayList<>();
         for (HistoryFolder folder : folders) {
             files.addAll(folder.files());
@@ -232,7 +232,7 @@ final class HistoryProof {
             throw new HistoryException("the history lacks " + hole + USE_ANOTHER + ", or begin with batch "
                     + (hole.end().sequence() + 1));
         }
-        Piece<Path> claim = claims.get(0);
+        Piece<Path> claim = claims.getFirst();
         BatchRange range = HistoryFolder.read(claim.file());
         Optional<Long> altered = range.steps().stream()
                 .filter(this::isAltered)
@@ -294,7 +294,7 @@ final class HistoryProof {
         }
         long last = end.sequence();
         while (!index.holding(last + 1).isEmpty()) {
-            last = index.holding(last + 1).get(0).end().sequence();
+            last = index.holding(last + 1).getFirst().end().sequence();
         }
         requireUndamaged(Objects.requireNonNullElse(damaged.higherKey(last), last + 1));
         OptionalLong later = index.firstAfter(last);
@@ -302,7 +302,7 @@ final class HistoryProof {
             throw new HistoryException("the history lacks "
                     + new BatchRangeIndex.Hole(last, new ChainPoint(later.getAsLong() - 1, Digest.ZERO)) + USE_ANOTHER
                     + ", or leave out "
-                    + index.holding(later.getAsLong()).get(0).file() + ", whose batches are unproven");
+                    + index.holding(later.getAsLong()).getFirst().file() + ", whose batches are unproven");
         }
     }
 

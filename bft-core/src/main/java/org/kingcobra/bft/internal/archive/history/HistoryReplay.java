@@ -308,7 +308,7 @@ public final class HistoryReplay {
     }
 
     private Result executeAll(Optional<BatchExecutor> start) throws IOException, MalformedStateException {
-        HistoryProof.Span oldest = history.spans.get(0);
+        HistoryProof.Span oldest = history.spans.getFirst();
         BatchExecutor executor =
                 start.orElseGet(() -> executorOf(oldest.group().withHistory(oldest.historyId()), mounts));
         executeAndPark(oldest, executor);

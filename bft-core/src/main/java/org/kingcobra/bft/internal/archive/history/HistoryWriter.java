@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.archive.history;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.io.FileDescriptor;
 import java.io.IOException;
@@ -89,7 +88,7 @@ public final class HistoryWriter {
         this.retention = retention;
         this.disk = disk;
         closed = new ArrayList<>(folder.files());
-        for (Path file : Iterables.limit(Lists.reverse(closed), RECENT_FILES_MAX)) {
+        for (Path file : Iterables.limit(closed.reversed(), RECENT_FILES_MAX)) {
             HistoryFolder.sync(file);
             HistoryFolder.read(file).steps().stream()
                     .filter(step -> step.decision().isPresent())
@@ -196,7 +195,7 @@ public final class HistoryWriter {
 
     /** Ends the file at its last sync, and queues the later batches again. Returns the cause. */
     private IOException rollBack(OpenFile file, IOException cause) {
-        for (QueuedBatch batch : Lists.reverse(unsynced)) {
+        for (QueuedBatch batch : unsynced.reversed()) {
             queued.addFirst(batch);
             written = Optional.of(batch.before());
         }

@@ -45,10 +45,10 @@ public record ReleaseHistory(List<ServiceCode> releases) {
                     && !sameVersion.contains(code)
                     && !mount.identicalCodeIds().contains(code.id())) {
                 int newest = earlier.stream().mapToInt(ServiceCode::version).reduce(0, Math::max);
-                refusals.add(refusal(sameVersion.get(sameVersion.size() - 1), code, newest + 1));
+                refusals.add(refusal(sameVersion.getLast(), code, newest + 1));
             }
             if (!next.remove(code) && earlier.size() >= RELEASES_PER_SERVICE_MAX) {
-                next.remove(earlier.get(0));
+                next.remove(earlier.getFirst());
             }
             next.add(code);
         }

@@ -116,9 +116,7 @@ public final class CheckedEnvelopes implements EnvelopeReader {
         valid.put(envelope.digest(), envelope);
         keptBytes += envelope.memoryBytes();
         while (keptBytes > keptBytesMax) {
-            Envelope oldest = valid.values().iterator().next();
-            keptBytes -= oldest.memoryBytes();
-            valid.remove(oldest.digest());
+            keptBytes -= valid.pollFirstEntry().getValue().memoryBytes();
         }
     }
 

@@ -79,8 +79,8 @@ public record ExecutionLimits(
      * @param heapBytes the heap of the smallest replica
      */
     public ExecutionLimits withinHeap(long heapBytes, boolean isOnDisk) {
-        long clients = Math.max(CLIENTS_MIN, Math.min(CLIENTS_MAX, heapBytes / 16 / CLIENT_BYTES));
-        long remembered = Math.max(REMEMBERED_BYTES_MIN, Math.min(REMEMBERED_BYTES_MAX, heapBytes / 8));
+        long clients = Math.clamp(heapBytes / 16 / CLIENT_BYTES, CLIENTS_MIN, CLIENTS_MAX);
+        long remembered = Math.clamp(heapBytes / 8, REMEMBERED_BYTES_MIN, REMEMBERED_BYTES_MAX);
         return new ExecutionLimits(
                 window, checkpointInterval, (int) clients, remembered, pageBytes, storedBytesFor(heapBytes, isOnDisk));
     }
@@ -97,7 +97,7 @@ public record ExecutionLimits(
 
     /** The most windows of one key. Only a group with a very small table has fewer than the fixed limit. */
     public int instancesMax() {
-        return Math.max(INSTANCES_MIN, Math.min(Limits.REMEMBERED_INSTANCES_MAX, clientsMax / 4));
+        return Math.clamp(clientsMax / 4, INSTANCES_MIN, Limits.REMEMBERED_INSTANCES_MAX);
     }
 
     /** The memory for batches whose checkpoint is deferred: a 64th of a replica's heap, by {@link #withinHeap}. */

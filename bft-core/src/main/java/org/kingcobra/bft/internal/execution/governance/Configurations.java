@@ -193,7 +193,7 @@ public final class Configurations {
         Sets.symmetricDifference(now.parties().entrySet(), next.parties().entrySet())
                 .forEach(entry -> concerned.add(entry.getValue()));
         if (concerned.isEmpty() && !changes.isEmpty()) { // A card may keep its party's key.
-            concerned.add(changes.get(0).getParty());
+            concerned.add(changes.getFirst().getParty());
         }
         Set<ByteString> keys = new LinkedHashSet<>(Lists.transform(next.keys(), ClientId::key));
         for (ReconfigureProto change : changes) {

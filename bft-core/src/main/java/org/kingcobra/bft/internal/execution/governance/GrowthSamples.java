@@ -34,7 +34,7 @@ record GrowthSamples(List<Sample> samples) {
     record Sample(long micros, long bytes) {}
 
     boolean isDue(long nowMicros) {
-        return samples.isEmpty() || nowMicros - samples.get(0).micros >= PERIOD_MICROS;
+        return samples.isEmpty() || nowMicros - samples.getFirst().micros >= PERIOD_MICROS;
     }
 
     /** Adds a sample, and drops those that are no longer needed. */
@@ -44,7 +44,7 @@ record GrowthSamples(List<Sample> samples) {
             if (samples.get(at).bytes - bytes > Math.max(0, capacityBytes - bytes) / ShareForecast.WINDOWS_AHEAD) {
                 break;
             }
-            long newerMicros = kept.get(kept.size() - 1).micros;
+            long newerMicros = kept.getLast().micros;
             long ageMicros = nowMicros - newerMicros;
             boolean isNeeded =
                     at == samples.size() - 1 || newerMicros - samples.get(at + 1).micros > ageMicros / GAPS_PER_AGE;

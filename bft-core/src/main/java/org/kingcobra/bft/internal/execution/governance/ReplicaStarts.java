@@ -59,7 +59,7 @@ public final class ReplicaStarts {
     /** A start from before the oldest of a full list may have been displaced. */
     private boolean lacks(long replica, Start start) {
         List<Start> own = of(replica);
-        return !own.contains(start) && (own.size() < STARTS_KEPT || start.sequence > own.get(0).sequence);
+        return !own.contains(start) && (own.size() < STARTS_KEPT || start.sequence > own.getFirst().sequence);
     }
 
     private static StartsState encode(List<Start> starts) {

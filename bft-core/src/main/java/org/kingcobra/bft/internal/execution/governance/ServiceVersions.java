@@ -157,21 +157,21 @@ public final class ServiceVersions {
             return Reply.DONE;
         }
         List<Configuration> deciding = deciding(sequence);
-        Optional<ServiceRange> next = announced(deciding.get(0), tag)
+        Optional<ServiceRange> next = announced(deciding.getFirst(), tag)
                 .map(service -> wanted(service, version))
                 .filter(wanted -> table().isRecorded()
                         && deciding.stream()
                                 .allMatch(each -> runners(each, wanted).count()
                                         >= each.size().quorum()))
                 .findFirst();
-        next.ifPresent(wanted -> enter(wanted, deciding.get(0), sequence));
-        recordArguments(deciding.get(0));
+        next.ifPresent(wanted -> enter(wanted, deciding.getFirst(), sequence));
+        recordArguments(deciding.getFirst());
         return next.isPresent()
                 ? Reply.DONE
                 : Reply.refused(
                         CoreStatus.UPGRADE_REFUSED,
                         CoreReason.VERSION_NOT_ANNOUNCED.with(
-                                deciding.get(0).size().quorum(), version, tag));
+                                deciding.getFirst().size().quorum(), version, tag));
     }
 
     /**
@@ -187,12 +187,13 @@ public final class ServiceVersions {
         List.copyOf(announcements.view().keySet()).stream()
                 .filter(key -> deciding.stream().allMatch(each -> each.replicaIdOf(key) < 0))
                 .forEach(announcements::remove);
-        Configuration next = deciding.get(0);
+        Configuration next = deciding.getFirst();
         if (!table().isRecorded()) {
             recordFirstServices(next, sequence);
         }
         if (table().isRecorded()) {
-            announcementOf(next, next.voters().get(0)).forEach(service -> switchIfAllRun(service, deciding, sequence));
+            announcementOf(next, next.voters().getFirst())
+                    .forEach(service -> switchIfAllRun(service, deciding, sequence));
             recordArguments(next);
         }
     }
@@ -240,7 +241,7 @@ public final class ServiceVersions {
     private static Optional<List<ServiceRange>> newestOfQuorum(List<List<ServiceRange>> announcers, int quorum) {
         List<List<ServiceRange>> founders = new ArrayList<>(announcers);
         List<ServiceRange> first = new ArrayList<>();
-        for (int i = 0; i < announcers.get(0).size(); i++) {
+        for (int i = 0; i < announcers.getFirst().size(); i++) {
             int index = i;
             List<ServiceRange> offers =
                     founders.stream().map(list -> list.get(index)).toList();
@@ -294,7 +295,7 @@ public final class ServiceVersions {
                 && deciding.stream()
                         .allMatch(each ->
                                 runners(each, wanted).count() == each.size().n())) {
-            enter(wanted, deciding.get(0), sequence);
+            enter(wanted, deciding.getFirst(), sequence);
         }
     }
 

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.execution.governance;
 
-import com.google.common.math.LongMath;
-import java.math.RoundingMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -95,8 +93,7 @@ public final class StorageLimit {
             long heapBytes = initial.withStoredBytesMax(mebibytes << 20).heapBytes();
             throw new RefusedException(
                     CoreStatus.REFUSED,
-                    CoreReason.HEAP_TOO_SMALL.with(
-                            mebibytes, LongMath.divide(heapBytes, 1 << 20, RoundingMode.CEILING), lacking.toString()));
+                    CoreReason.HEAP_TOO_SMALL.with(mebibytes, Math.ceilDiv(heapBytes, 1 << 20), lacking.toString()));
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,7 +49,7 @@ final class Accusations {
     private final Map<ClientId, ByteString> lastSubmitted = new TreeMap<>();
 
     /** The believed answers that wait for a quorum, oldest first. */
-    private final Map<ByteString, Deferred> deferredBySignature = new LinkedHashMap<>();
+    private final SequencedMap<ByteString, Deferred> deferredBySignature = new LinkedHashMap<>();
 
     /** The accepted answers that no quorum has confirmed yet, by the first operation of their envelope. */
     private final TreeMap<Long, Unconfirmed> unconfirmed = new TreeMap<>();
@@ -165,7 +166,7 @@ final class Accusations {
     private long deferredDueMicros() {
         return deferredBySignature.isEmpty()
                 ? Long.MAX_VALUE
-                : deferredBySignature.values().iterator().next().dueMicros();
+                : deferredBySignature.firstEntry().getValue().dueMicros();
     }
 
     void tick(long nowMicros) {
@@ -174,8 +175,7 @@ final class Accusations {
             unconfirmed.pollFirstEntry().getValue().commands().forEach(submit);
         }
         while (deferredDueMicros() <= nowMicros) {
-            Deferred due = deferredBySignature.values().iterator().next();
-            deferredBySignature.values().remove(due);
+            Deferred due = deferredBySignature.pollFirstEntry().getValue();
             submit(due.key(), due.command());
         }
     }

@@ -424,7 +424,7 @@ public final class ClientCore<C> {
         outgoing.sendingAt(sentMicros, firstRetryMicros(bytes));
         sent.put(outgoing);
         if (wantsReceipt) {
-            receipts.put(first, new ReceiptCollector<>(bytes, asked.get(0).caller(), io));
+            receipts.put(first, new ReceiptCollector<>(bytes, asked.getFirst().caller(), io));
         }
         List<Integer> recipients = choice.recipients(nowMicros);
         if (routing.filter(Routing::isToLeader).isPresent()) {

@@ -144,7 +144,7 @@ final class OperationQueue<C> {
             if (!taken.isEmpty()
                     && (bytes > settings.envelopeBytes()
                             || waiting.element().wantsReceipt()
-                            || taken.get(0).wantsReceipt())) {
+                            || taken.getFirst().wantsReceipt())) {
                 break;
             }
             taken.add(takeFirst());

@@ -68,7 +68,7 @@ final class ReceiptCollector<C> {
             return Optional.empty();
         }
         isComplete = true;
-        Reply result = answer.replies().get(0);
+        Reply result = answer.replies().getFirst();
         return Optional.of(new ClientEffect.Attested<>(
                 caller, result, added.entry.sequence(), CoseReceipt.fileParts(envelope, added.entry, agreeing)));
     }

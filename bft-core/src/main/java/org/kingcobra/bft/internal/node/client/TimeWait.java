@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.node.client;
 
-import com.google.common.primitives.Longs;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.OptionalLong;
@@ -35,7 +34,7 @@ public final class TimeWait {
         }
         try {
             long aheadMicros = Math.max(0, EpochMicros.of(Instant.parse(reply.text()))) - agreedMicros;
-            long pauseMicros = Longs.constrainToRange(aheadMicros, PAUSE_MICROS_MIN, PAUSE_MICROS_MAX);
+            long pauseMicros = Math.clamp(aheadMicros, PAUSE_MICROS_MIN, PAUSE_MICROS_MAX);
             return Math.max(aheadMicros, pauseMicros) <= Math.min(AHEAD_MICROS_MAX, leftMicros - LAST_TRY_MICROS)
                     ? OptionalLong.of(pauseMicros)
                     : OptionalLong.empty();

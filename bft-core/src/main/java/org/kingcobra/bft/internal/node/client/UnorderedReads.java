@@ -215,8 +215,7 @@ final class UnorderedReads<C> {
         boolean hadQuorum = read.answers.hasQuorum();
         read.answers.add(replica, answer);
         if (!hadQuorum && read.answers.hasQuorum()) { // Faulty replicas cannot delay a quorum of answers.
-            tryMicros = Longs.constrainToRange(
-                    ROUND_TRIPS_PER_TRY * elapsedMicros, leastTryMicros, STRETCH_MAX * leastTryMicros);
+            tryMicros = Math.clamp(ROUND_TRIPS_PER_TRY * elapsedMicros, leastTryMicros, STRETCH_MAX * leastTryMicros);
         }
         membership = Math.max(membership, read.answers.membership());
         timeRunners(read, replica, answer, nowMicros);

@@ -123,7 +123,9 @@ final class BootstrapConsensus {
 
         @Override
         public Verdict judge(Batch batch, long sequence) {
-            return batch.envelopes().size() == 1 && isValid(batch.envelopes().get(0)) ? Verdict.VALID : Verdict.INVALID;
+            return batch.envelopes().size() == 1 && isValid(batch.envelopes().getFirst())
+                    ? Verdict.VALID
+                    : Verdict.INVALID;
         }
 
         @Override

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -113,7 +114,7 @@ public final class PendingReads {
     private final Supplier<Optional<ReadMark>> mark;
     private final long holdMicros;
     /** The account that was served longest ago comes first. */
-    private final Map<ClientId, RoundRobinQueues<ClientId, Held>> byAccount = new LinkedHashMap<>();
+    private final SequencedMap<ClientId, RoundRobinQueues<ClientId, Held>> byAccount = new LinkedHashMap<>();
 
     private final Map<ReadId, Held> byId = new LinkedHashMap<>();
 
@@ -207,7 +208,7 @@ public final class PendingReads {
         stepsLeft = ROUND_STEPS;
         mustPoll = false;
         for (int turns = byAccount.size(); turns > 0 && stepsLeft > 0; turns--) {
-            ClientId account = byAccount.keySet().iterator().next();
+            ClientId account = byAccount.firstEntry().getKey();
             RoundRobinQueues<ClientId, Held> held = requireNonNull(byAccount.remove(account));
             boolean isOverdrawn = false;
             for (int clients = held.owners(); clients > 0 && stepsLeft > 0 && !isOverdrawn; clients--) {

@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.node.replica;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
-import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.Collection;
 import java.util.Collections;
@@ -69,7 +68,7 @@ public final class RelayOffers {
         RoundRobinQueues<ClientId, Offer> own = byAccount.computeIfAbsent(account, _ -> new RoundRobinQueues<>());
         own.add(relay.client(), offer);
         int share = byDigest.size() > OFFERS_MAX ? OFFERS_MAX / byAccount.size() : OFFERS_MAX;
-        if (own.length() > Ints.constrainToRange(share, 1, account.isKeyless() ? OFFERS_MAX : OFFERS_PER_KEY_MAX)) {
+        if (own.length() > Math.clamp(share, 1, account.isKeyless() ? OFFERS_MAX : OFFERS_PER_KEY_MAX)) {
             dropOneOf(own);
         } else if (byDigest.size() > OFFERS_MAX) {
             dropOneOf(Collections.max(byAccount.values(), Comparator.comparingLong(RoundRobinQueues::length)));

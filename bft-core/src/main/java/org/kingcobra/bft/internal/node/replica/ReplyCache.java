@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
@@ -48,7 +49,7 @@ final class ReplyCache {
     private final SetMultimap<ClientInstance, Digest> byInstance =
             MultimapBuilder.linkedHashKeys().linkedHashSetValues().build();
 
-    private final Map<Long, KeptBatch> batches = new LinkedHashMap<>();
+    private final SequencedMap<Long, KeptBatch> batches = new LinkedHashMap<>();
     private long bytes;
 
     /** Keeps some answers of a batch, and forgets the oldest batches beyond the limit. */
@@ -63,7 +64,7 @@ final class ReplyCache {
             }
         }
         while (bytes > BYTES_MAX && batches.size() > 1) {
-            List.copyOf(batches.values().iterator().next().envelopes()).forEach(this::forget);
+            List.copyOf(batches.firstEntry().getValue().envelopes()).forEach(this::forget);
         }
     }
 

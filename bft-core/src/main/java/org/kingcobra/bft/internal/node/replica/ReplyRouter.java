@@ -97,7 +97,7 @@ public final class ReplyRouter {
                 routing.get().leader() != replica || current.leader() != replica || requests.containsKey(digest);
         requests.put(digest, new OpenRequest(routing.get().client(), hasAsked));
         if (requests.size() > REQUESTS_MAX) {
-            requests.remove(requests.keySet().iterator().next());
+            requests.pollFirstEntry();
         }
         return false;
     }

@@ -3,9 +3,9 @@ package org.kingcobra.bft.internal.node.replica;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
@@ -61,7 +61,7 @@ public final class SenderBudgets {
         long pausedUntilMicros = Long.MIN_VALUE;
 
         /** This replica's newest unanswered requests of a state transfer. */
-        final Set<TransferMessage> awaited = new LinkedHashSet<>();
+        final SequencedSet<TransferMessage> awaited = new LinkedHashSet<>();
 
         /** The clients that have caused the debt, if this is a party's bucket. */
         final PartyDebt debt = new PartyDebt();
@@ -73,7 +73,7 @@ public final class SenderBudgets {
     }
 
     /** The least recently used key comes first. */
-    private final Map<ClientId, Bucket> buckets = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+    private final SequencedMap<ClientId, Bucket> buckets = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
     private static long steps(long bytes, long signatures) {
         return FRAME_STEPS + Math.min(bytes, DENSE_BYTES) + bytes / BYTES_PER_STEP + signatures * SIGNATURE_STEPS;
@@ -86,7 +86,7 @@ public final class SenderBudgets {
             bucket.filledMicros = nowMicros;
             buckets.put(key, bucket);
             if (buckets.size() > KEYS_MAX) {
-                buckets.remove(buckets.keySet().iterator().next());
+                buckets.pollFirstEntry();
             }
         }
         bucket.add(Math.max(0, nowMicros - bucket.filledMicros) * STEPS_PER_MICRO);
@@ -150,10 +150,10 @@ public final class SenderBudgets {
     /** On this replica's own message of a state transfer, if it asks for data: one answer to it is free. */
     public synchronized void sent(ClientId peer, TransferMessage message, long nowMicros) {
         if (message instanceof TransferMessage.AskChunk || message instanceof TransferMessage.AskManifest) {
-            Set<TransferMessage> awaited = bucket(peer, nowMicros).awaited;
+            SequencedSet<TransferMessage> awaited = bucket(peer, nowMicros).awaited;
             awaited.add(message);
             if (awaited.size() > AWAITED_MAX) {
-                awaited.remove(awaited.iterator().next());
+                awaited.removeFirst();
             }
         }
     }

@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.runtime.embedded;
 
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.schema.Lazy;
 import org.kingcobra.bft.model.ClientId;
@@ -21,7 +21,7 @@ final class SharedSignatureCheck implements SignatureCheck {
     private final SignatureCheck signatures;
 
     /** Oldest first. The key is a digest, because a signature may be a view of a large envelope. */
-    private final Map<Digest, Supplier<Boolean>> verdicts = new LinkedHashMap<>();
+    private final SequencedMap<Digest, Supplier<Boolean>> verdicts = new LinkedHashMap<>();
 
     SharedSignatureCheck(SignatureCheck signatures) {
         this.signatures = signatures;
@@ -39,7 +39,7 @@ final class SharedSignatureCheck implements SignatureCheck {
             verdict = verdicts.computeIfAbsent(
                     question, _ -> Lazy.of(() -> signatures.verify(signer, message, signature)));
             if (verdicts.size() > KEPT_MAX) {
-                verdicts.remove(verdicts.keySet().iterator().next());
+                verdicts.pollFirstEntry();
             }
         }
         return verdict.get();

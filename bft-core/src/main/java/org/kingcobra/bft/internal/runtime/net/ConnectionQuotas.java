@@ -11,8 +11,8 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.internal.util.RoundRobinQueues;
@@ -38,7 +38,7 @@ final class ConnectionQuotas {
     private final Multiset<InetAddress> begunThisTick = HashMultiset.create();
 
     /** The tick at which each ban ends, soonest first. */
-    private final Map<ClientId, Long> bans = new LinkedHashMap<>();
+    private final SequencedMap<ClientId, Long> bans = new LinkedHashMap<>();
 
     private long ticks;
 
@@ -108,7 +108,7 @@ final class ConnectionQuotas {
     List<Connection> ban(ClientId key) {
         bans.putIfAbsent(key, ticks + BAN_TICKS);
         if (bans.size() > BANS_MAX) {
-            bans.remove(bans.keySet().iterator().next());
+            bans.pollFirstEntry();
         }
         return Stream.concat(clients.values().stream(), monitors.values().stream())
                 .filter(connection -> connection.key().equals(key))

@@ -143,7 +143,7 @@ final class PeerLink {
         if (needsConnection() && !isDialing) {
             isDialing = true;
             transport.later(this::dial, ThreadLocalRandom.current().nextInt(backoffMillis / 2, backoffMillis + 1));
-            backoffMillis = Math.min(BACKOFF_MILLIS_MAX, Math.max(BACKOFF_MILLIS_MIN, 2 * backoffMillis));
+            backoffMillis = Math.clamp(2L * backoffMillis, BACKOFF_MILLIS_MIN, BACKOFF_MILLIS_MAX);
         }
     }
 
@@ -160,7 +160,7 @@ final class PeerLink {
         isDialing = false;
         if (current.isEmpty() && !isEnded) {
             boolean isNew = !reason.equals(failures.put(address, reason));
-            problem = failures.getOrDefault(addresses.get(0), reason);
+            problem = failures.getOrDefault(addresses.getFirst(), reason);
             failedNanos = System.nanoTime();
             if (isNew) {
                 transport.unreachable(this, address, reason);

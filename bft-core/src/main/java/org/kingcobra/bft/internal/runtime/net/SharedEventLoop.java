@@ -1,12 +1,10 @@
 package org.kingcobra.bft.internal.runtime.net;
 
-import com.google.common.math.LongMath;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import java.math.RoundingMode;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -186,7 +184,7 @@ final class SharedEventLoop extends SingleThreadIoEventLoop implements NetworkDr
         @Override
         public long delayNanos(long nowNanos) {
             long nanos = Math.min(nanosMax, SharedEventLoop.this.delayNanos(nowNanos));
-            return LongMath.divide(nanos, MILLISECOND_NANOS, RoundingMode.CEILING) * MILLISECOND_NANOS;
+            return Math.ceilDiv(nanos, MILLISECOND_NANOS) * MILLISECOND_NANOS;
         }
 
         /** Only the native transports ask for this. */

@@ -58,7 +58,7 @@ public final class Transport implements AutoCloseable {
     public record Route(ClientId key, List<Address> addresses) {
         /** The address that is tried first. */
         public Address address() {
-            return addresses.get(0);
+            return addresses.getFirst();
         }
     }
 
@@ -167,7 +167,7 @@ public final class Transport implements AutoCloseable {
     public List<Integer> linkedReplicas() {
         return links.keySet().stream()
                 .filter(replicaId ->
-                        connection(replicaId, settings.lanes.get(0)).isPresent())
+                        connection(replicaId, settings.lanes.getFirst()).isPresent())
                 .toList();
     }
 
@@ -429,21 +429,21 @@ public final class Transport implements AutoCloseable {
     }
 
     void linked(PeerLink link, Connection connection) {
-        if (link.lane == settings.lanes.get(0)) {
+        if (link.lane == settings.lanes.getFirst()) {
             log.linked(link, connection);
             handler.linked(link.replicaId, connection);
         }
     }
 
     void unlinked(PeerLink link, String reason) {
-        if (link.lane == settings.lanes.get(0)) {
+        if (link.lane == settings.lanes.getFirst()) {
             log.unlinked(link, reason);
             handler.unlinked(link.replicaId);
         }
     }
 
     void unreachable(PeerLink link, Address address, String reason) {
-        if (link.lane == settings.lanes.get(0)) {
+        if (link.lane == settings.lanes.getFirst()) {
             log.unlinked(link, reason + " (" + address + ")");
         }
     }

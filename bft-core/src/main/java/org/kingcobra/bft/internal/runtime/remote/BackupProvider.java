@@ -87,7 +87,7 @@ public final class BackupProvider implements Backups.Provider {
                                 .get(replica)
                                 .answerBackup(RunningReplica.AUTHORITY, Inbox.CLIENTS, Inbox.UNNAMED, request.build())
                         : CompletableFuture.completedFuture(BackupResponse.getDefaultInstance());
-        GroupRecord record = embedded.replicas().get(0).record(group.configurations());
+        GroupRecord record = embedded.replicas().getFirst().record(group.configurations());
         return take(
                 new BackupTaker(record, Optional.empty(), donors, pace.bytesPerSecond()),
                 file,

@@ -3,7 +3,6 @@ package org.kingcobra.mac.economy.flow;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,7 +53,7 @@ public record Components<P extends Comparable<P>>(List<List<P>> strong, List<Lis
         return strong.stream()
                 .filter(component -> component.size() > 1)
                 .map(component -> {
-                    int start = graph.index(component.get(0));
+                    int start = graph.index(component.getFirst());
                     Map<Integer, Integer> next = within(graph.payers, start, labels);
                     IntStream rest = IntStream.iterate(
                             requireNonNull(next.get(start)),
@@ -90,7 +89,7 @@ public record Components<P extends Comparable<P>>(List<List<P>> strong, List<Lis
                 .mapToObj(graph::neighbors)
                 .toArray(int[][]::new);
         verify(graph, strong, graph.payees);
-        verify(graph, Lists.reverse(strong), graph.payers);
+        verify(graph, strong.reversed(), graph.payers);
         verify(graph, weak, neighbors);
     }
 
@@ -105,11 +104,11 @@ public record Components<P extends Comparable<P>>(List<List<P>> strong, List<Lis
             checkState(!component.isEmpty(), "expected no empty component");
             checkState(
                     component.size() == 1
-                            || within(next, graph.index(component.get(0)), labels)
+                            || within(next, graph.index(component.getFirst()), labels)
                                             .size()
                                     == component.size(),
                     "expected a connected component around %s",
-                    component.get(0));
+                    component.getFirst());
         }
     }
 }

@@ -241,7 +241,7 @@ public final class PovertyProgram<P extends Comparable<P>> {
                 long room = totalAt(equals, Long.MAX_VALUE);
                 fill(equals, Math.min(left, room));
                 if (left < room) {
-                    marginalWeight = equals.get(0).weight;
+                    marginalWeight = equals.getFirst().weight;
                     break;
                 }
                 left -= room;

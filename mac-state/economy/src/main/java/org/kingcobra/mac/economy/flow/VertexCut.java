@@ -52,7 +52,7 @@ public record VertexCut<P extends Comparable<P>>(P source, P sink, List<P> parti
                 .map(first -> graph.named(IntStream.iterate(
                         first,
                         party -> party != end,
-                        party -> network.successors(size + party).get(0))))
+                        party -> network.successors(size + party).getFirst())))
                 .toList();
         VertexCut<P> result = new VertexCut<>(source, sink, parties, paths);
         result.verify(graph);

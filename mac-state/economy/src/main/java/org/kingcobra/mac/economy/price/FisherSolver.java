@@ -96,7 +96,7 @@ final class FisherSolver {
             for (int buyer : pools.get(pool)) {
                 math.add(budgets, pool, math.of(market.budgets.get(buyer)));
             }
-            for (Want want : market.wants.get(pools.get(pool).get(0))) {
+            for (Want want : market.wants.get(pools.get(pool).getFirst())) {
                 T utility = math.times(math.of(want.utility()), supplies.get(want.good()));
                 edges.add(new Edge<>(pool, pools.size() + want.good(), utility));
             }

@@ -50,7 +50,7 @@ public record Inflation(Rational money, Rational prices, Rational output) {
     public static List<PriceSeries> series(List<Period> periods, PriceIndex index) {
         double[] money = periods.stream()
                 .mapToDouble(period ->
-                        period.money().dividedBy(periods.get(0).money()).toDouble())
+                        period.money().dividedBy(periods.getFirst().money()).toDouble())
                 .toArray();
         return List.of(
                 PriceSeries.of("money supply", money),

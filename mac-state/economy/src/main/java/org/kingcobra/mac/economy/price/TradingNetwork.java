@@ -168,7 +168,7 @@ public final class TradingNetwork {
     private boolean choosesBest(Agent agent, Play play) {
         List<Link> taken =
                 byAgent.get(agent).stream().filter(play.accepted()::contains).toList();
-        Rational chosen = taken.isEmpty() ? Rational.of(agent.value()) : play.offer(taken.get(0));
+        Rational chosen = taken.isEmpty() ? Rational.of(agent.value()) : play.offer(taken.getFirst());
         return taken.size() <= 1
                 && chosen.equals(agent.best(byAgent.get(agent).stream().map(play::offer)));
     }

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.kingcobra.bft.internal.storage.state.Journal;
 
 /**
@@ -20,7 +20,8 @@ final class FileReaders {
     private final Path folder;
 
     /** The file that was read longest ago comes first. */
-    private final Map<String, RandomAccessFile> open = new LinkedHashMap<>(OPEN_MAX, 0.75f, /* accessOrder= */ true);
+    private final SequencedMap<String, RandomAccessFile> open =
+            new LinkedHashMap<>(OPEN_MAX, 0.75f, /* accessOrder= */ true);
 
     private int openMax = OPEN_MAX;
 
@@ -62,7 +63,7 @@ final class FileReaders {
 
     private void closeOldest() {
         while (open.size() > openMax) {
-            forget(open.keySet().iterator().next());
+            forget(open.firstEntry().getKey());
         }
     }
 

@@ -39,7 +39,7 @@ public final class FileStorage implements Storage, AutoCloseable {
 
     /** When more is queued, {@link #append} waits for the disk. */
     private static final long QUEUE_BYTES_MAX =
-            Math.max(WRITE_BYTES, Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 64));
+            Math.clamp(Runtime.getRuntime().maxMemory() / 64, WRITE_BYTES, 64L << 20);
 
     /** A file is preallocated only if the free space is this many times as large as the extension. */
     private static final int PREALLOCATION_MARGIN = 64;

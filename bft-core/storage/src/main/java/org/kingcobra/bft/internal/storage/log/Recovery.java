@@ -261,11 +261,11 @@ final class Recovery {
         }
 
         Frame opening() {
-            return frames.get(0).frame();
+            return frames.getFirst().frame();
         }
 
         LocatedFrame last() {
-            return frames.get(frames.size() - 1);
+            return frames.getLast();
         }
 
         /**

@@ -382,7 +382,7 @@ final class ReplicaFolder implements Closeable {
             if (name.startsWith(LogFiles.PAGES) || VoteRing.holds(name)) {
                 return 0; // Such a file grows in large steps, so zeros would double the writes.
             }
-            long ahead = Math.min(AHEAD_BYTES_MAX, Math.max(AHEAD_BYTES_MIN, written));
+            long ahead = Math.clamp(written, AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
             boolean isOfUse = wasSynced && allocated - written < ahead / 2;
             wasSynced = true;
             return isOfUse ? ahead : 0;

@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.storage.log;
 
 import com.google.common.math.IntMath;
-import com.google.common.primitives.Ints;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -50,7 +49,7 @@ final class ScrubSchedule {
         }
         lastSecond = second;
         int period = IntMath.ceilingPowerOfTwo(
-                Ints.constrainToRange(pages.size() / PAGES_PER_SECOND, PERIOD_SECONDS_MIN, PERIOD_SECONDS_MAX));
+                Math.clamp(pages.size() / PAGES_PER_SECOND, PERIOD_SECONDS_MIN, PERIOD_SECONDS_MAX));
         if (planned.isEmpty() && firstUnplannedSecond <= second) {
             plan(second, period, pages);
         }

@@ -1,8 +1,8 @@
 package org.kingcobra.bft.internal.storage.state;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 
 /**
  * Bounds the verified blocks that all maps of one replica keep in the heap. They leave page by page, the oldest first. Services do not use it.
@@ -18,7 +18,7 @@ public final class BlockCache {
         void dropBlocks();
     }
 
-    private final Map<Holder, Long> bytesByPage = new LinkedHashMap<>();
+    private final SequencedMap<Holder, Long> bytesByPage = new LinkedHashMap<>();
     private long bytesMax;
     private long bytes;
 
@@ -41,7 +41,7 @@ public final class BlockCache {
 
     private void shrink() {
         while (bytes > bytesMax) {
-            evict(bytesByPage.keySet().iterator().next());
+            evict(bytesByPage.firstEntry().getKey());
         }
     }
 

@@ -194,7 +194,7 @@ public final class Compaction {
             }
         }
         List<SortedRun> runs = new ArrayList<>(range.runs.subList(runCount, range.runs.size()));
-        runs.add(0, finish(out));
+        runs.addFirst(finish(out));
         map.replace(List.of(range), List.of(new KeyRange(range.lower, runs, range.live()).setStale(range.isStale())));
     }
 

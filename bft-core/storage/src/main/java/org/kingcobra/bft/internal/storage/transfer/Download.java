@@ -256,7 +256,7 @@ final class Download {
 
     private int share() {
         int askable = Math.max(1, donors.size() - pausedUntilMicros.size());
-        return (inFlightMax + askable - 1) / askable;
+        return Math.ceilDiv(inFlightMax, askable);
     }
 
     /** Cancels the matching requests, and returns their donors. */
