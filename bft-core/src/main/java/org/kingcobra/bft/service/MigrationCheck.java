@@ -93,19 +93,21 @@ final class MigrationCheck {
     private SetMultimap<String, RecordCodec<?>> unconverted(List<Declaration> earlier, int version) {
         SetMultimap<String, RecordCodec<?>> places = LinkedHashMultimap.create();
         for (Declaration each : earlier) {
-            Kind kind = each.kind();
-            if (kind == Kind.TIMER || kind == Kind.CELL || kind == Kind.EVENT) {
-                places.put(each.label(), each.type());
-            } else if (kind == Kind.COMMAND) {
-                places.put("answer of " + each.name(), each.result().orElseThrow());
-                if (governedCommands.contains(each)) {
-                    places.put("proposal " + each.name(), each.type());
+            switch (each.kind()) {
+                case TIMER, CELL, EVENT -> places.put(each.label(), each.type());
+                case COMMAND -> {
+                    places.put("answer of " + each.name(), each.result().orElseThrow());
+                    if (governedCommands.contains(each)) {
+                        places.put("proposal " + each.name(), each.type());
+                    }
                 }
-            } else if (kind == Kind.MAP) {
-                places.put("keys of " + each.label(), each.type());
-                if (!migrations.contains(new Migration(each.name(), version))) {
-                    places.put(each.label(), each.result().orElseThrow());
+                case MAP -> {
+                    places.put("keys of " + each.label(), each.type());
+                    if (!migrations.contains(new Migration(each.name(), version))) {
+                        places.put(each.label(), each.result().orElseThrow());
+                    }
                 }
+                case QUERY, INDEX -> {}
             }
         }
         return places;

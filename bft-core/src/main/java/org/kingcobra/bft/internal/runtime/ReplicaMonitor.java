@@ -712,26 +712,29 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     @Override
     public long level(Level level) {
-        if (level == Level.DISK_PENDING_SYNC_SECONDS) {
-            return TimeUnit.MICROSECONDS.toSeconds(pendingSyncMicros());
-        } else if (level == Level.TRANSFER_FETCHED_BYTES || level == Level.TRANSFER_TOTAL_BYTES) {
-            return catchUp.progress()
-                    .filter(now -> now.stage() != Stage.REPLAY)
-                    .map(now -> level == Level.TRANSFER_TOTAL_BYTES ? now.total() : now.done())
-                    .orElse(0L);
-        } else if (level == Level.CLOCK_OFFSET_SECONDS) {
-            long agreedMicros = time.agreedMicros();
-            boolean isKnown = agreedMicros != 0 && readingMicros != 0;
-            return isKnown ? TimeUnit.MICROSECONDS.toSeconds(readingMicros - agreedMicros) : 0;
-        }
         long sampled = levels.get(level.ordinal());
-        if (level == Level.PENDING_ENVELOPES && !isSampling()) {
-            return Math.max(sampled, executingEnvelopes);
-        } else if (level == Level.FAULTS_TOLERATED && !isSampling()) {
-            int voters = (int) level(Level.VOTERS);
-            return voters == 0 ? 0 : new GroupSize(voters).f() - voters;
-        }
-        return sampled;
+        return switch (level) {
+            case DISK_PENDING_SYNC_SECONDS -> TimeUnit.MICROSECONDS.toSeconds(pendingSyncMicros());
+            case TRANSFER_FETCHED_BYTES, TRANSFER_TOTAL_BYTES ->
+                catchUp.progress()
+                        .filter(now -> now.stage() != Stage.REPLAY)
+                        .map(now -> level == Level.TRANSFER_TOTAL_BYTES ? now.total() : now.done())
+                        .orElse(0L);
+            case CLOCK_OFFSET_SECONDS -> {
+                long agreedMicros = time.agreedMicros();
+                boolean isKnown = agreedMicros != 0 && readingMicros != 0;
+                yield isKnown ? TimeUnit.MICROSECONDS.toSeconds(readingMicros - agreedMicros) : 0;
+            }
+            case PENDING_ENVELOPES -> isSampling() ? sampled : Math.max(sampled, executingEnvelopes);
+            case FAULTS_TOLERATED -> {
+                if (isSampling()) {
+                    yield sampled;
+                }
+                int voters = (int) level(Level.VOTERS);
+                yield voters == 0 ? 0 : new GroupSize(voters).f() - voters;
+            }
+            default -> sampled;
+        };
     }
 
     /** The loop samples the gauges, so its last healthy values would outlast it. */
