@@ -47,6 +47,7 @@ import org.kingcobra.market.MarketCommands.CreateQueue;
 import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.Enqueue;
 import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MessagingCommands.ClaimItems;
 import org.kingcobra.market.MessagingCommands.ConfigureQueue;
 import org.kingcobra.market.MessagingCommands.OpenTopicSubscription;
@@ -89,7 +90,15 @@ class ServiceMetersTest {
                 late,
                 cases,
                 List.of(new QueueHealth(
-                        new QueueBacklog("jobs", ClientId.AUTHORITY, /* isOfStaff= */ true, 1, 0, 0, Optional.empty()),
+                        new QueueBacklog(
+                                "jobs",
+                                ClientId.AUTHORITY,
+                                /* isOfStaff= */ true,
+                                1,
+                                0,
+                                0,
+                                Optional.empty(),
+                                MarketLimits.QUEUE_ITEMS),
                         Finding.Owner.NAMED,
                         Optional.empty())),
                 List.of(new SubscriptionHealth(
