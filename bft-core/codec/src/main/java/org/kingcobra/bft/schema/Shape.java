@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Shape {
     /** The value of a field that is left out; null for a shape that is always written. */
+    @SuppressWarnings(
+            "IfChainToSwitch") // This runs for each new field of each decoded record, and a type switch is slower.
     static @Nullable Object zeroOf(Shape shape) {
         if (shape instanceof Scalar scalar) {
             return switch (scalar) {
@@ -38,7 +40,7 @@ public sealed interface Shape {
                 case BYTES -> ByteString.EMPTY;
             };
         } else if (shape instanceof Enumeration enumeration) {
-            return enumeration.constants().get(0);
+            return enumeration.constants().getFirst();
         } else if (shape instanceof Converted converted && converted.scalar() == Scalar.INT32) {
             return converted.fromScalar().apply(0);
         } else if (shape instanceof ListOf list) {
