@@ -188,7 +188,7 @@ final class DiskBounds implements Check {
         long records = sequences * (2 * here.regencies() + 2) + 3 * here.regencies() + openings;
         long logged = records * (disk.largestWrite("log-") + disk.largestWrite("marks-"));
         long snapshot = disk.largestFile("snapshot-") + 2L * disk.largestFile("pages-");
-        long segments = openings + logged / RunContext.SEGMENT_BYTES;
+        long segments = openings + logged / SimDisk.SEGMENT_BYTES;
         return new DiskUse(
                 logged + checkpoints * snapshot + disk.largestFile("first-") + 2L * disk.largestFile("intact-"),
                 (int) (2 * segments + 2 * checkpoints + PAGE_FILES + TOKENS),
@@ -199,7 +199,7 @@ final class DiskBounds implements Check {
     private void checkRetired(UsageSampled event, SimDisk disk) {
         DiskUse use = new DiskUse(disk.retiredBytes(), disk.retiredCount(), 0);
         long allowed = (long) STATE_BYTES_PER_HEAD_BYTE * disk.largestFile("snapshot-")
-                + (long) RetainedSegments.SPARE_SEGMENTS * RunContext.SEGMENT_BYTES
+                + (long) RetainedSegments.SPARE_SEGMENTS * SimDisk.SEGMENT_BYTES
                 + (long) use.files() * disk.largestWrite("log-");
         if (use.bytes() > allowed) {
             add(event, use, "of " + allowed + " for lagging peers");
@@ -209,8 +209,8 @@ final class DiskBounds implements Check {
     /** The current ring, and one for each divergence that has left a note.  */
     private static DiskUse allowedRing(SimDisk disk) {
         int notes = disk.largestFile("diverged-") > 0 ? VoteRing.KEPT_RINGS : 0;
-        int files = (1 + notes) * RunContext.RING.files();
-        long fileBytes = Math.max(RunContext.RING.fileBytes(), disk.largestWrite("votes-"));
+        int files = (1 + notes) * SimDisk.RING.files();
+        long fileBytes = Math.max(SimDisk.RING.fileBytes(), disk.largestWrite("votes-"));
         return new DiskUse(files * fileBytes + (long) notes * disk.largestFile("diverged-"), files + notes, 0);
     }
 

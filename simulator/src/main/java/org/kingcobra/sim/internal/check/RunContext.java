@@ -16,7 +16,6 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.request.Envelope;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
-import org.kingcobra.bft.internal.storage.log.VoteRing;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -43,12 +42,6 @@ public record RunContext(
         BiPredicate<Integer, SignedReply> isSignedBy,
         Predicate<Evidence> proves,
         Supplier<Membership> first) {
-    /** The size of a segment of a replica's log. It is small, so that a run has several. */
-    public static final int SEGMENT_BYTES = 1 << 14;
-
-    /** A replica's ring of votes: small, so that long runs overwrite it. */
-    public static final VoteRing.Capacity RING = new VoteRing.Capacity(4, 1 << 17, 1 << 13);
-
     /** Whether the replica is neither Byzantine nor amnesiac, so that every invariant applies to it. */
     public boolean isCorrect(int replicaId) {
         return !view.isFaulty(replicaId);

@@ -66,7 +66,7 @@ final class ByzantineClient {
     void instead(long ofInstance, long number, List<RequestedOperation> operations) {
         instance = ofInstance;
         ClientFaultKind how = current.orElseThrow();
-        group.publish(new ClientMisbehaved(group.nowMicros(), role.node(), how));
+        group.log().publish(new ClientMisbehaved(group.nowMicros(), role.node(), how));
         switch (how) {
             case CONFLICTING -> conflict(number, operations);
             case PARTIAL -> sendTo(random().below(replicas()), signed(number, number, operations));
@@ -154,7 +154,7 @@ final class ByzantineClient {
             Identity outsider =
                     isOwnKey ? role.identity() : group.identities().keys().identity("stranger");
             instance = random().nextLong();
-            long number = group.freshOperation(outsider.id()) + random().below(GAP_MAX);
+            long number = group.progress().freshOperation(outsider.id()) + random().below(GAP_MAX);
             sendToAll(signed(outsider, number, number, operations));
         }
         sendToAll(random().pick(old));
@@ -170,7 +170,7 @@ final class ByzantineClient {
     /** Sends a read that no replica will ever be able to answer. */
     private void askForTheFuture(RequestedOperation operation) {
         for (int replicaId = 0; replicaId < replicas(); replicaId++) {
-            group.send(
+            group.transport().send(
                     role.node(),
                     replicaId,
                     new SimMessage.Read(random().nextLong(), Long.MAX_VALUE, Optional.of(operation)));
@@ -183,7 +183,7 @@ final class ByzantineClient {
 
     private ByteString signed(Identity who, long first, long floor, List<RequestedOperation> operations) {
         ByteString bytes = new EnvelopeSigner(group.identities().genesis().groupId(), who, instance)
-                .at(group.agreedTimeMicros())
+                .at(group.progress().agreedTimeMicros())
                 .sign(first, floor, operations);
         boolean canBeOrdered =
                 first >= 1 && first <= Long.MAX_VALUE - operations.size() && floor >= 1 && floor <= first;
@@ -195,9 +195,9 @@ final class ByzantineClient {
                     new ClientInstance(who.id(), instance),
                     first,
                     floor,
-                    LongMath.saturatedAdd(group.agreedTimeMicros(), Limits.ENVELOPE_LIFETIME_MICROS),
+                    LongMath.saturatedAdd(group.progress().agreedTimeMicros(), Limits.ENVELOPE_LIFETIME_MICROS),
                     operations);
-            group.publish(new Signed(group.nowMicros(), role.node(), envelope, false));
+            group.log().publish(new Signed(group.nowMicros(), role.node(), envelope, false));
         }
         return bytes;
     }
@@ -209,7 +209,7 @@ final class ByzantineClient {
     }
 
     private void sendTo(int replicaId, ByteString bytes) {
-        group.send(role.node(), replicaId, new SimMessage.Request(bytes));
+        group.transport().send(role.node(), replicaId, new SimMessage.Request(bytes));
     }
 
     private int replicas() {

@@ -73,7 +73,7 @@ final class ByzantineCommandGenerator implements Observer {
     List<RequestedOperation> draw(Identity sender) {
         isWatching = true;
         List<RequestedOperation> operations = new ArrayList<>();
-        group.newestState(replicaId -> true).ifPresent(executor -> {
+        group.progress().newestState(replicaId -> true).ifPresent(executor -> {
             for (int i = random.below(COMMANDS_MAX); i >= 0; i--) {
                 operations.add(new RequestedOperation(
                         CoreRequests.TAG, generator.any(sender, executor).toByteString()));
@@ -88,7 +88,7 @@ final class ByzantineCommandGenerator implements Observer {
         List<RequestedOperation> operations = draw(replica).stream()
                 .filter(operation -> !fitsRole || CoreModel.isOfReplicas(operation))
                 .toList();
-        long number = group.freshOperation(replica.id());
+        long number = group.progress().freshOperation(replica.id());
         return operations.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

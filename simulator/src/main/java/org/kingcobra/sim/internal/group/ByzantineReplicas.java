@@ -261,7 +261,7 @@ final class ByzantineReplicas {
 
         @Override
         public long freshOperation() {
-            return group.freshOperation(identity().id());
+            return group.progress().freshOperation(identity().id());
         }
 
         private void transmit(int to, SimMessage message) {

@@ -39,10 +39,10 @@ final class ClockReporter {
     private long loggedSequence;
     private long confirmedMicros;
 
-    ClockReporter(SimGroup group, int replicaId) {
+    ClockReporter(SimGroup group, int replicaId, SimClock clock) {
         this.group = group;
         this.replicaId = replicaId;
-        this.clock = group.clock(replicaId);
+        this.clock = clock;
         this.schedule = new ClockSchedule(periodMicros(), 0);
     }
 
@@ -91,20 +91,20 @@ final class ClockReporter {
         boolean isSound = (clock.dateErrorMicros() > 0 || verdict.standing() == Standing.REPLAYING)
                 ? verdict.reportedMicros() <= Math.max(rightMicros, state.agreedMicros())
                 : verdict.reportedMicros() == rightMicros;
-        if (!isSound && !group.isByzantine(replicaId)) {
+        if (!isSound && !group.faultBudget().isByzantine(replicaId)) {
             String fault = "it reports the time " + verdict.reportedMicros() + " at " + rightMicros
                     + ", while its clock shows " + wallMicros();
-            group.violate(new Violation(AGREED_TIME, group.nowMicros(), replicaId, state.sequence(), fault));
+            group.log().violate(new Violation(AGREED_TIME, group.nowMicros(), replicaId, state.sequence(), fault));
         }
         if (verdict.standing() == Standing.WITHHELD) {
-            group.reach(Mark.CLOCK_WITHHELD);
+            group.marks().reach(Mark.CLOCK_WITHHELD);
         }
         return verdict;
     }
 
     /** A Byzantine replica ignores the age of agreed time. */
     private void sample(ReplicaNode node, long epochMicros) {
-        long judgedMicros = group.isByzantine(replicaId) ? Long.MIN_VALUE : epochMicros;
+        long judgedMicros = group.faultBudget().isByzantine(replicaId) ? Long.MIN_VALUE : epochMicros;
         node.clockRead(new TimeFreshness.Sample(judgedMicros, clock.nowMicros(), periodMicros()));
     }
 
@@ -138,9 +138,9 @@ final class ClockReporter {
                 node.executor().state().firstFreeOperation(identity().id()));
         ByteString command = verdict.command(group.session().clockPeriodMicros());
         ByteString envelope = group.identities().sign(replicaId, lastOperation, command);
-        group.publish(new ClockSent(group.nowMicros(), replicaId, verdict.reportedMicros()));
-        group.broadcast(replicaId, new SimMessage.Request(envelope));
-        group.publish(new RequestArrived(group.nowMicros(), replicaId, envelope));
+        group.log().publish(new ClockSent(group.nowMicros(), replicaId, verdict.reportedMicros()));
+        group.transport().broadcast(replicaId, new SimMessage.Request(envelope));
+        group.log().publish(new RequestArrived(group.nowMicros(), replicaId, envelope));
         node.submit(envelope, clock.nowMicros());
     }
 }

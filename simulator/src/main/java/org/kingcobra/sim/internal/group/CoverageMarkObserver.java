@@ -65,8 +65,8 @@ final class CoverageMarkObserver implements Observer {
             onExecuted(executed);
         } else if (event instanceof StateHashed hashed) {
             checkpointAtMicros = hashed.atMicros();
-        } else if (event instanceof Restored restored && !group.isByzantine(restored.replicaId())) {
-            group.reach(Mark.STATE_TRANSFERRED);
+        } else if (event instanceof Restored restored && !group.faultBudget().isByzantine(restored.replicaId())) {
+            group.marks().reach(Mark.STATE_TRANSFERRED);
         } else if (event instanceof Reported reported) {
             onReported(reported);
         } else if (event instanceof UsageSampled sampled) {
@@ -89,7 +89,7 @@ final class CoverageMarkObserver implements Observer {
             return; // These do not wait for the disk, so they overtake the first STOP.
         }
         silent.clear(from);
-        if (event.message() instanceof SimMessage.Ordering ordering && !group.isFaulty(from)) {
+        if (event.message() instanceof SimMessage.Ordering ordering && !group.faultBudget().isFaulty(from)) {
             said(event.atMicros(), ordering.message());
             if (isFirst && ordering.message() instanceof Message.Stop stop) {
                 stopped(stop.vote());
@@ -102,7 +102,7 @@ final class CoverageMarkObserver implements Observer {
         Slot slot = first.slot();
         int left = group.identities().membership().numbered(slot.membership()).leader(slot.regency() - 1);
         if (left == first.replica()) {
-            group.reach(Mark.STEPPED_DOWN);
+            group.marks().reach(Mark.STEPPED_DOWN);
         }
     }
 
@@ -112,28 +112,28 @@ final class CoverageMarkObserver implements Observer {
         } else if (message instanceof Message.Sync sync && sync.slot().regency() > highestSynced) {
             synced(sync.slot().regency());
         }
-        Optional.ofNullable(MARKS.get(message.getClass())).ifPresent(group::reach);
+        Optional.ofNullable(MARKS.get(message.getClass())).ifPresent(group.marks()::reach);
     }
 
     private void synced(long regency) {
-        group.reach(Mark.LEADER_CHANGED);
+        group.marks().reach(Mark.LEADER_CHANGED);
         if (regency > highestSynced + 1) {
-            group.reach(Mark.LEADER_CHANGED_TWICE);
+            group.marks().reach(Mark.LEADER_CHANGED_TWICE);
         }
         highestSynced = regency;
     }
 
     private void onExecuted(Executed event) {
         int replicaId = event.replicaId();
-        group.reach(Mark.DECIDED);
-        if (!group.isFaulty(replicaId)) {
+        group.marks().reach(Mark.DECIDED);
+        if (!group.faultBudget().isFaulty(replicaId)) {
             group.replica(replicaId).order().ifPresent(this::markTerms);
         }
         if (group.replica(replicaId)
                 .executor()
                 .filter(executor -> executor.state().agreedTimeMicros() > 0)
                 .isPresent()) {
-            group.reach(Mark.TIME_AGREED);
+            group.marks().reach(Mark.TIME_AGREED);
         }
         if (event.sequence() > markedSequence) {
             markedSequence = event.sequence();
@@ -146,29 +146,29 @@ final class CoverageMarkObserver implements Observer {
 
     private void markTerms(OrderingReplica order) {
         if (order.replacedLeaders() > 0) {
-            group.reach(Mark.LEADER_REPLACED);
+            group.marks().reach(Mark.LEADER_REPLACED);
         }
         if (order.completedTerms() > 0) {
-            group.reach(Mark.TERM_COMPLETED);
+            group.marks().reach(Mark.TERM_COMPLETED);
         }
     }
 
     private void mark(FaultRecord record) {
         if (!record.convictions().isEmpty()) {
-            group.reach(Mark.REPLICA_CONVICTED);
+            group.marks().reach(Mark.REPLICA_CONVICTED);
         }
         if (record.replicas().stream().anyMatch(FaultRecord.Entry::isSkipped)) {
-            group.reach(Mark.LEADER_SKIPPED);
+            group.marks().reach(Mark.LEADER_SKIPPED);
         }
         if (record.convictions().stream()
                 .anyMatch(conviction -> conviction.replacedBy().isPresent())) {
-            group.reach(Mark.STANDBY_TOOK_OVER);
+            group.marks().reach(Mark.STANDBY_TOOK_OVER);
         }
     }
 
     private void onReported(Reported event) {
-        if (!group.isByzantine(event.replicaId())) {
-            group.reach(
+        if (!group.faultBudget().isByzantine(event.replicaId())) {
+            group.marks().reach(
                     event.evidence() instanceof Evidence.Equivocation
                             ? Mark.EVIDENCE_OF_EQUIVOCATION
                             : Mark.EVIDENCE_OF_FORGERY);
@@ -181,34 +181,34 @@ final class CoverageMarkObserver implements Observer {
                 .order()
                 .filter(order -> order.logEnd() > order.stableSequence() + logLength)
                 .isPresent()) {
-            group.reach(Mark.CHECKPOINT_DEFERRED);
+            group.marks().reach(Mark.CHECKPOINT_DEFERRED);
         }
         if (!group.replica(replicaId).hears()) {
             stuck.add(replicaId);
-        } else if (stuck.remove(replicaId) && !group.isByzantine(replicaId)) {
-            group.reach(Mark.RESUMED_AFTER_DISK_ERROR);
+        } else if (stuck.remove(replicaId) && !group.faultBudget().isByzantine(replicaId)) {
+            group.marks().reach(Mark.RESUMED_AFTER_DISK_ERROR);
         }
     }
 
     private void onCrashed(Crashed event) {
         stuck.remove(event.replicaId());
         if (event.atMicros() - stoppedAtMicros < NEAR_MICROS) {
-            group.reach(Mark.CRASHED_IN_LEADER_CHANGE);
+            group.marks().reach(Mark.CRASHED_IN_LEADER_CHANGE);
         }
         if (event.atMicros() - checkpointAtMicros < NEAR_MICROS) {
-            group.reach(Mark.CRASHED_NEAR_CHECKPOINT);
+            group.marks().reach(Mark.CRASHED_NEAR_CHECKPOINT);
         }
         for (int other = 0; other < group.replicaCount(); other++) {
             if (!group.replica(other).isCrashed()) {
                 return;
             }
         }
-        group.reach(Mark.ALL_REPLICAS_CRASHED);
+        group.marks().reach(Mark.ALL_REPLICAS_CRASHED);
     }
 
     private void onRestarted(Restarted event) {
-        if (!healed && !group.isByzantine(event.replicaId())) {
-            group.reach(event.disk().forgetsVotes() ? Mark.RESTARTED_WITHOUT_DISK : Mark.RESTARTED_FROM_DISK);
+        if (!healed && !group.faultBudget().isByzantine(event.replicaId())) {
+            group.marks().reach(event.disk().forgetsVotes() ? Mark.RESTARTED_WITHOUT_DISK : Mark.RESTARTED_FROM_DISK);
         }
     }
 }

@@ -31,6 +31,7 @@ final class FaultBudget {
         this.durableMember = durableMember;
     }
 
+    /** Marks the replica as Byzantine. It counts against f, and no invariant judges it. */
     void setByzantine(int replicaId) {
         byzantine.set(replicaId);
         dormant.clear(replicaId);
@@ -66,7 +67,8 @@ final class FaultBudget {
         return byzantine.get(replicaId);
     }
 
-    boolean contains(int replicaId) {
+    /** Whether the replica counts against f at present. */
+    boolean isFaulty(int replicaId) {
         return (byzantine.get(replicaId) && !dormant.get(replicaId)) || isAmnesiac(replicaId);
     }
 
@@ -86,7 +88,7 @@ final class FaultBudget {
     int count(int replicas) {
         int count = 0;
         for (int replicaId = 0; replicaId < replicas; replicaId++) {
-            count += contains(replicaId) ? 1 : 0;
+            count += isFaulty(replicaId) ? 1 : 0;
         }
         return count;
     }

@@ -135,7 +135,7 @@ public final class FaultEpisodes {
         }
         planMicros = nextMicros().orElse(0L);
         begunMicros = OptionalLong.of(group().nowMicros());
-        hostile.values().forEach(replica -> group().setFaulty(replica.replicaId));
+        hostile.values().forEach(replica -> group().faultBudget().setByzantine(replica.replicaId));
         for (Fault fault : Iterables.filter(plan, each -> each.during().untilMicros() >= planMicros)) {
             TimeSpan rest = new TimeSpan(
                     Math.max(0, fault.during().fromMicros() - planMicros),

@@ -70,7 +70,7 @@ final class FaultInjector {
     void schedule(List<Fault> faults) {
         faults.forEach(this::schedule);
         group.network().setReachability(this::reaches);
-        group.afterSending(this::crashIfPlanned);
+        group.transport().afterSending(this::crashIfPlanned);
     }
 
     private void crashIfPlanned(int from, SimMessage message) {
@@ -89,7 +89,7 @@ final class FaultInjector {
     void heal() {
         healings++;
         conditions.clear();
-        group.publish(new Healed(group.nowMicros()));
+        group.log().publish(new Healed(group.nowMicros()));
         crashPoints.clear();
         partitions.clear();
         oneWays.clear();
@@ -98,14 +98,14 @@ final class FaultInjector {
         clogs.forEach(this::unclog);
         clogs.clear();
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-            group.disk(replicaId).setFull(false);
-            group.disk(replicaId).setFailing(false);
-            group.disk(replicaId).setSlow(false);
-            group.disk(replicaId).setStalling(false);
-            group.disk(replicaId).setHung(false);
-            group.clock(replicaId).repair();
-            group.clock(replicaId).resume();
-            group.restart(replicaId, DiskOutcome.SYNCED_PREFIX);
+            group.replica(replicaId).disk().setFull(false);
+            group.replica(replicaId).disk().setFailing(false);
+            group.replica(replicaId).disk().setSlow(false);
+            group.replica(replicaId).disk().setStalling(false);
+            group.replica(replicaId).disk().setHung(false);
+            group.replica(replicaId).clock().repair();
+            group.replica(replicaId).clock().resume();
+            group.machines().restart(replicaId, DiskOutcome.SYNCED_PREFIX);
         }
     }
 
@@ -122,13 +122,13 @@ final class FaultInjector {
     private boolean reaches(int from, int to) {
         for (Fault.Partition partition : partitions) {
             if (partition.cuts(from, to)) {
-                group.reach(Mark.MESSAGE_CUT_OFF);
+                group.marks().reach(Mark.MESSAGE_CUT_OFF);
                 return false;
             }
         }
         for (Fault.OneWay oneWay : oneWays) {
             if (oneWay.senders().contains(from) && oneWay.receivers().contains(to)) {
-                group.reach(Mark.MESSAGE_CUT_OFF);
+                group.marks().reach(Mark.MESSAGE_CUT_OFF);
                 return false;
             }
         }
@@ -197,8 +197,8 @@ final class FaultInjector {
         boolean crashes =
                 !group.replica(replicaId).isCrashed() && (!group.deployment().forgets() || mayBecomeFaulty(replicaId));
         if (crashes) {
-            group.publish(new CrashInjected(group.nowMicros(), replicaId, when));
-            group.crash(replicaId);
+            group.log().publish(new CrashInjected(group.nowMicros(), replicaId, when));
+            group.machines().crash(replicaId);
             signals.crashed(replicaId);
         }
         return crashes;
@@ -209,9 +209,9 @@ final class FaultInjector {
      * budget's consent, so it may fail only if the others leave room for it.
      */
     private boolean mayBecomeFaulty(int replicaId) {
-        int others = group.faultyReplicas() - (group.isFaulty(replicaId) ? 1 : 0);
+        int others = group.faultBudget().count(group.replicaCount()) - (group.faultBudget().isFaulty(replicaId) ? 1 : 0);
         return beyondBudget
-                || (group.isByzantine(replicaId) && group.isFaulty(replicaId))
+                || (group.faultBudget().isByzantine(replicaId) && group.faultBudget().isFaulty(replicaId))
                 || others < group.identities().membership().size().f();
     }
 
@@ -272,31 +272,31 @@ final class FaultInjector {
             return false;
         }
         boolean allowed = !found.forgetsVotes() || mayBecomeFaulty(replicaId);
-        group.restart(replicaId, allowed ? found : DiskOutcome.SYNCED_PREFIX);
-        group.disk(replicaId).setFull(found == DiskOutcome.FULL);
+        group.machines().restart(replicaId, allowed ? found : DiskOutcome.SYNCED_PREFIX);
+        group.replica(replicaId).disk().setFull(found == DiskOutcome.FULL);
         return true;
     }
 
     private void schedulePause(Fault.Pause fault) {
-        SimClock clock = group.clock(fault.replicaId());
+        SimClock clock = group.replica(fault.replicaId()).clock();
         applyDuring(fault, new Condition("paused", fault.replicaId()), () -> pause(fault.replicaId()), clock::resume);
     }
 
     private void pause(int replicaId) {
         if (!group.replica(replicaId).isCrashed()) {
-            group.reach(Mark.PAUSED);
-            group.clock(replicaId).pause();
+            group.marks().reach(Mark.PAUSED);
+            group.replica(replicaId).clock().pause();
         }
     }
 
     private void scheduleSkew(Fault.Skew fault) {
-        SimClock clock = group.clock(fault.replicaId());
+        SimClock clock = group.replica(fault.replicaId()).clock();
         applyDuring(fault, new Condition("skewed", fault.replicaId()), () -> skewClock(fault), clock::repair);
     }
 
     private void skewClock(Fault.Skew fault) {
-        group.reach(Mark.SKEWED);
-        SimClock clock = group.clock(fault.replicaId());
+        group.marks().reach(Mark.SKEWED);
+        SimClock clock = group.replica(fault.replicaId()).clock();
         boolean isWrongDate = fault.jumpMicros() >= Fault.Skew.WRONG_DATE_MICROS;
         clock.skew(fault.ratePpm(), isWrongDate ? 0 : fault.jumpMicros());
         if (isWrongDate) {
@@ -315,7 +315,7 @@ final class FaultInjector {
     }
 
     private void beginClog(Fault.Clog fault) {
-        group.reach(Mark.MESSAGE_CLOGGED);
+        group.marks().reach(Mark.MESSAGE_CLOGGED);
         clogs.add(fault);
         group.network().clog(fault.from(), fault.to());
         signals.close(fault.to(), fault.from());
@@ -340,7 +340,7 @@ final class FaultInjector {
     }
 
     private void setDisk(Fault.DiskFault fault, boolean isSo) {
-        SimDisk disk = group.disk(fault.replicaId());
+        SimDisk disk = group.replica(fault.replicaId()).disk();
         switch (fault.what()) {
             case FULL -> disk.setFull(isSo);
             case FAILING -> disk.setFailing(isSo);
@@ -365,14 +365,14 @@ final class FaultInjector {
                         || rotting.size()
                                 < group.identities().membership().size().f())) {
             rotting.add(replicaId);
-            group.disk(replicaId).rotPage(Lists.transform(pages, Page::digest));
+            group.replica(replicaId).disk().rotPage(Lists.transform(pages, Page::digest));
         }
     }
 
     /** The replica counts as faulty from the start of the run, so no invariant judges it. */
     private void scheduleByzantine(Fault.Byzantine fault) {
         if (mayBecomeFaulty(fault.replicaId())) {
-            group.setFaulty(fault.replicaId());
+            group.faultBudget().setByzantine(fault.replicaId());
             at(fault, () -> true);
             byzantine.misbehave(
                     fault.replicaId(),
@@ -384,7 +384,7 @@ final class FaultInjector {
 
     private void scheduleTwins(Fault.Twins fault) {
         if (mayBecomeFaulty(fault.replicaId())) {
-            group.setFaulty(fault.replicaId());
+            group.faultBudget().setByzantine(fault.replicaId());
             at(fault, () -> true);
             group.after(fault.during().fromMicros(), () -> startTwins(fault));
         }
@@ -405,9 +405,9 @@ final class FaultInjector {
     }
 
     private void scheduleClient(Fault.ClientFault fault) {
-        if (fault.client() < group.clients().size()
-                && !group.clients().get(fault.client()).setsUp()) {
-            SimClient client = group.clients().get(fault.client());
+        if (fault.client() < group.clients().all().size()
+                && !group.clients().all().get(fault.client()).setsUp()) {
+            SimClient client = group.clients().all().get(fault.client());
             client.turnDishonest();
             during(fault, () -> client.misbehave(Optional.of(fault.what())), () -> client.misbehave(Optional.empty()));
         }

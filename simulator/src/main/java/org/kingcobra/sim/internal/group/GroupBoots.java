@@ -69,7 +69,7 @@ final class GroupBoots implements BootMachines {
         long logEnd =
                 group.replica(replicaId).order().map(OrderingReplica::logEnd).orElse(Long.MAX_VALUE);
         copies.put(replicaId, new Copy(boots.folder(replicaId).copy(), logEnd));
-        group.disk(replicaId).keepCopy();
+        group.replica(replicaId).disk().keepCopy();
     }
 
     /** Starts a new process. The disk has had this outcome already. */
@@ -97,7 +97,7 @@ final class GroupBoots implements BootMachines {
         boolean isOfPeers = group.isReplica(replicaId)
                 && group.isReplica(peer)
                 && (message instanceof SimMessage.Ordering || message instanceof SimMessage.Transfer);
-        return !isOfPeers || group.isByzantine(replicaId) || boots.ordersWith(replicaId, peer);
+        return !isOfPeers || group.faultBudget().isByzantine(replicaId) || boots.ordersWith(replicaId, peer);
     }
 
     @Override
@@ -124,7 +124,7 @@ final class GroupBoots implements BootMachines {
 
     @Override
     public boolean isByzantine(int replicaId) {
-        return group.isByzantine(replicaId);
+        return group.faultBudget().isByzantine(replicaId);
     }
 
     /** A run beyond the budget is judged like any other. */
@@ -135,7 +135,7 @@ final class GroupBoots implements BootMachines {
 
     @Override
     public long nowMicros(int replicaId) {
-        return group.clock(replicaId).nowMicros();
+        return group.replica(replicaId).clock().nowMicros();
     }
 
     @Override
@@ -145,7 +145,7 @@ final class GroupBoots implements BootMachines {
 
     @Override
     public void run(int replicaId, Runnable step) {
-        group.clock(replicaId).run(() -> group.guard(replicaId, group.replica(replicaId), step));
+        group.replica(replicaId).clock().run(() -> group.machines().guard(replicaId, group.replica(replicaId), step));
     }
 
     @Override
@@ -155,7 +155,7 @@ final class GroupBoots implements BootMachines {
 
     @Override
     public boolean takesWrite(int replicaId) {
-        return group.disk(replicaId).takesWrites();
+        return group.replica(replicaId).disk().takesWrites();
     }
 
     @Override
@@ -168,15 +168,15 @@ final class GroupBoots implements BootMachines {
 
     @Override
     public void setFirstBoot(int replicaId, boolean isFirst) {
-        SimDisk disk = group.disk(replicaId);
+        SimDisk disk = group.replica(replicaId).disk();
         disk.delete(FirstBoot.TOKEN);
         if (isFirst) {
             FirstBoot.init(disk);
         } else {
-            group.setAmnesiac(replicaId);
+            group.machines().setAmnesiac(replicaId);
         }
         disk.settle();
-        group.reach(isFirst ? Mark.FIRST_BOOT_CONFIRMED : Mark.LATER_BOOT_RECOGNIZED);
+        group.marks().reach(isFirst ? Mark.FIRST_BOOT_CONFIRMED : Mark.LATER_BOOT_RECOGNIZED);
     }
 
     @Override
@@ -205,7 +205,7 @@ final class GroupBoots implements BootMachines {
     public boolean hasForgotten(int replicaId, Certificate vote) {
         SimReplica replica = group.replica(replicaId);
         boolean hasForgotten = replica.hasForgotten(vote);
-        if (hasForgotten && !group.isFaulty(replicaId)) {
+        if (hasForgotten && !group.faultBudget().isFaulty(replicaId)) {
             violate(replicaId, "it takes its files for outdated, and they hold all its votes");
         }
         Copy copy = restored.get(replicaId);
@@ -220,7 +220,7 @@ final class GroupBoots implements BootMachines {
                                                 replicaId,
                                                 settings(replicaId).identity().id()))
                         .isPresent();
-        if (isBeyondCopy && !hasForgotten && !group.isByzantine(replicaId)) {
+        if (isBeyondCopy && !hasForgotten && !group.faultBudget().isByzantine(replicaId)) {
             violate(replicaId, "it trusts an old copy, although a peer shows its vote on batch " + vote.sequence());
         }
         return hasForgotten;
@@ -229,23 +229,23 @@ final class GroupBoots implements BootMachines {
     @Override
     public boolean quarantineFiles(int replicaId, Certificate vote) {
         restored.remove(replicaId);
-        group.reach(Mark.OUTDATED_FOLDER_QUARANTINED);
-        group.quarantineFiles(replicaId, "its files lack its vote on batch " + vote.sequence());
+        group.marks().reach(Mark.OUTDATED_FOLDER_QUARANTINED);
+        group.machines().quarantineFiles(replicaId, "its files lack its vote on batch " + vote.sequence());
         return !group.replica(replicaId).isCrashed();
     }
 
     @Override
     public void ended(int replicaId) {
-        group.crash(replicaId);
+        group.machines().crash(replicaId);
     }
 
     @Override
     public void violate(int replicaId, String what) {
-        group.violate(SAFE_START, replicaId, what);
+        group.log().violate(SAFE_START, replicaId, what);
     }
 
     @Override
     public void reach(Mark mark) {
-        group.reach(mark);
+        group.marks().reach(mark);
     }
 }

@@ -119,7 +119,7 @@ final class GroupIdentities {
     }
 
     /** Each replica has a placeholder until its key is {@linkplain #install installed}. */
-    GroupIdentities(ScriptedGroup.Setup setup, SimGroup.Shape shape) {
+    GroupIdentities(GroupSetup setup, SimGroup.Shape shape) {
         GroupConfig config = setup.config();
         keys = setup.keys();
         replicas.addAll(Collections.nCopies(shape.replicas(), keys.identity("vacant")));

@@ -43,11 +43,11 @@ abstract class OperatorScript implements Observer {
                 .read(new EnvelopeSigner(group.identities().groupId(), key)
                         .at(state.agreedTimeMicros())
                         .sign(number, number, operations));
-        group.publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, /* honest= */ false));
+        group.log().publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, /* honest= */ false));
         return envelope;
     }
 
     final void send(Envelope envelope) {
-        group.broadcast(group.replicaCount(), new SimMessage.Request(envelope.bytes()));
+        group.transport().broadcast(group.replicaCount(), new SimMessage.Request(envelope.bytes()));
     }
 }

@@ -94,14 +94,14 @@ public final class OutageRuns {
         public void on(SimEvent event) {
             if (event instanceof SimEvent.Executed executed
                     && executed.sequence() > sequence
-                    && !group.isByzantine(executed.replicaId())) {
+                    && !group.faultBudget().isByzantine(executed.replicaId())) {
                 sequence = executed.sequence();
                 allowedMicros += Math.min(boundMicros, event.atMicros() - executedMicros);
                 executedMicros = event.atMicros();
                 long runningMicros = executed.executor().state().agreedTimeMicros()
                         - executed.executor().state().outageMicros();
                 if (runningMicros > allowedMicros) {
-                    group.violate(
+                    group.log().violate(
                             RUNNING_TIME,
                             executed.replicaId(),
                             "running time is " + runningMicros + " us, but the time with a working quorum and "

@@ -104,21 +104,21 @@ final class RunChecks implements Observer {
                         group.replica(replicaId).executor(),
                         group.replica(replicaId).hasAllPages()))
                 .toList();
-        group.publish(new RunEnded(
+        group.log().publish(new RunEnded(
                 group.nowMicros(),
                 replicas,
-                group.clients().stream()
+                group.clients().all().stream()
                         .flatMap(client -> client.unanswered().stream())
                         .toList()));
-        checks.violations().forEach(group::violate);
+        checks.violations().forEach(group.log()::violate);
         checks.refusals().forEach(group.marks()::refuse);
     }
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Failed failed && !group.isByzantine(failed.replicaId())) {
+        if (event instanceof Failed failed && !group.faultBudget().isByzantine(failed.replicaId())) {
             long executed = group.replica(failed.replicaId()).executed();
-            group.violate(new Violation(
+            group.log().violate(new Violation(
                     NO_LIBRARY_BUG, failed.atMicros(), failed.replicaId(), executed, "library bug: " + failed.error()));
         } else if (isRelevant(event)) {
             checks.on(event);
@@ -155,17 +155,17 @@ final class RunChecks implements Observer {
     record GroupReplicas(SimGroup group) implements ReplicaView {
         @Override
         public boolean isFaulty(int replicaId) {
-            return group.isFaulty(replicaId);
+            return group.faultBudget().isFaulty(replicaId);
         }
 
         @Override
         public boolean isByzantine(int replicaId) {
-            return group.isByzantine(replicaId);
+            return group.faultBudget().isByzantine(replicaId);
         }
 
         @Override
         public boolean isAccountable(int replicaId) {
-            return group.isAccountable(replicaId);
+            return group.faultBudget().isAccountable(replicaId);
         }
 
         @Override
@@ -197,7 +197,7 @@ final class RunChecks implements Observer {
 
         @Override
         public long clockMicros(int replicaId) {
-            return group.clock(replicaId).nowMicros();
+            return group.replica(replicaId).clock().nowMicros();
         }
 
         @Override
@@ -207,7 +207,7 @@ final class RunChecks implements Observer {
 
         @Override
         public long configurationOf(int client) {
-            return group.clients()
+            return group.clients().all()
                     .get(client - group.replicaCount())
                     .configuration()
                     .number();
@@ -216,8 +216,8 @@ final class RunChecks implements Observer {
         @Override
         public boolean maySeemFar(int replicaId, int peer) {
             long timeoutMicros = group.settings().leaderTimeoutMicros();
-            return group.echoes(replicaId).maySeemFar(peer, timeoutMicros)
-                    || group.echoes(replicaId).mayHaveSlowDisk(peer, timeoutMicros);
+            return group.replica(replicaId).echoes().maySeemFar(peer, timeoutMicros)
+                    || group.replica(replicaId).echoes().mayHaveSlowDisk(peer, timeoutMicros);
         }
 
         @Override
@@ -239,7 +239,7 @@ final class RunChecks implements Observer {
 
         @Override
         public SimDisk disk(int replicaId) {
-            return group.disk(replicaId);
+            return group.replica(replicaId).disk();
         }
     }
 }

@@ -3,9 +3,9 @@ package org.kingcobra.sim.internal.group;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.event.Observer;
@@ -17,18 +17,22 @@ import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.SimEvent.Read;
 import org.kingcobra.sim.internal.event.SimEvent.Reported;
 import org.kingcobra.sim.internal.event.SimEvent.Restored;
+import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** The record of a run. It passes events to the observers, and keeps the trace hash and the violations. */
 final class RunLog {
-    private final LongSupplier nowMicros;
+    /** A broken group may never come to rest. For example, it may convict each new leader at once. */
+    static final long EVENTS_AFTER_VIOLATION_MAX = 1_000_000;
+
+    private final EventQueue queue;
     private final Digest.Hasher trace = Digest.hasher();
     private final Fingerprint fingerprint = new Fingerprint();
     private final List<Observer> observers = new ArrayList<>();
     private final List<Violation> violations = new ArrayList<>();
 
-    RunLog(LongSupplier nowMicros) {
-        this.nowMicros = nowMicros;
+    RunLog(EventQueue queue) {
+        this.queue = queue;
     }
 
     void observe(Observer observer) {
@@ -79,7 +83,7 @@ final class RunLog {
     }
 
     private void add(TraceEvent event, int node, long first, long second) {
-        trace.add(nowMicros.getAsLong())
+        trace.add(queue.nowMicros())
                 .add(event.name().hashCode())
                 .add(node)
                 .add(first)
@@ -100,8 +104,20 @@ final class RunLog {
         add(TraceEvent.RESTARTED, replicaId, found.forgetsVotes() ? 1 : 0, 0);
     }
 
-    /** Records a violation. Its text is not hashed, because parts of it may depend on the JVM. */
+    /** Reports a violation that happens now, and concerns no single batch. */
+    void violate(InvariantId invariant, int node, String what) {
+        violate(new Violation(invariant, queue.nowMicros(), node, 0, what));
+    }
+
+    /**
+     * Records a violation, and limits the rest of the run. After that limit, a violation would only reflect the missing
+     * events. The text is not hashed, because parts of it may depend on the JVM.
+     */
     void violate(Violation violation) {
+        if (queue.hasEnded()) {
+            return;
+        }
+        queue.endWithin(EVENTS_AFTER_VIOLATION_MAX);
         violations.add(violation);
         add(TraceEvent.VIOLATED, violation.node(), violation.sequence(), violation.atMicros());
         trace.addSized(ByteString.copyFromUtf8(violation.invariant().name()));

@@ -42,7 +42,7 @@ import org.kingcobra.sim.report.Mark;
  * voted too, has voted otherwise, has finished, or several of these. The authority rules when voters have waited for long, and only
  * if the premise of its command is true.
  */
-final class RunawayHandlers implements Observer {
+final class RunawayHandlers implements Observer, HandlerFaults {
     private static final int RUNAWAYS_MAX = 6;
     private static final int ONE_IN_RUNS = 5;
     private static final int ONE_IN_QUERIES = 20;
@@ -55,11 +55,6 @@ final class RunawayHandlers implements Observer {
         HARMLESS,
         BORDERLINE,
         ENDLESS
-    }
-
-    /** Ends a handler as a full heap does. The replica has stored its vote when this reaches the simulator. */
-    static final class Exceeded extends OutOfMemoryError {
-        private static final long serialVersionUID = 1;
     }
 
     private final SimGroup group;
@@ -97,20 +92,21 @@ final class RunawayHandlers implements Observer {
         if (group.workload().hasRunawayHandlers() && !group.deployment().forgets()) {
             authorityKeys = holders;
             runawaysLeft = RUNAWAYS_MAX;
-            group.observe(this);
+            group.log().observe(this);
+            group.machines().setHandlerFaults(this);
             pollLater();
         }
     }
 
-    /** A replica begins a handler. Returns whether that takes nearly as long as the limit. */
-    boolean enter(int replicaId, ReplicaNode node, Breaker run) {
+    @Override
+    public boolean enter(int replicaId, ReplicaNode node, Breaker run) {
         if (kinds.isEmpty() && runawaysLeft == 0) {
             return false;
         }
-        Kind kind = group.isByzantine(replicaId) ? Kind.HARMLESS : kinds.computeIfAbsent(run, this::draw);
+        Kind kind = group.faultBudget().isByzantine(replicaId) ? Kind.HARMLESS : kinds.computeIfAbsent(run, this::draw);
         double factor = node.breakers().limitFactor(run);
         if (kind == Kind.ENDLESS && factor == 0) {
-            group.violate(BREAKERS_ARE_AGREED, replicaId, "it runs an endless handler without a limit: " + run);
+            group.log().violate(BREAKERS_ARE_AGREED, replicaId, "it runs an endless handler without a limit: " + run);
         } else if (kind == Kind.ENDLESS && isOneInEndless("overflow", run)) {
             throw new StackOverflowError();
         } else if (kind == Kind.ENDLESS || (kind == Kind.BORDERLINE && factor == 1 && isSlow(replicaId, node, run))) {
@@ -146,26 +142,27 @@ final class RunawayHandlers implements Observer {
         return isSlow;
     }
 
-    /** The replica has given a handler up. Its supervisor starts it again. */
-    void restart(int replicaId) {
-        group.reach(Mark.HANDLER_GIVEN_UP);
-        group.crash(replicaId);
+    /** The replica's supervisor starts it again. */
+    @Override
+    public void gaveUp(int replicaId) {
+        group.marks().reach(Mark.HANDLER_GIVEN_UP);
+        group.machines().crash(replicaId);
         group.after(
                 random.exponential(group.settings().leaderTimeoutMicros() / 2),
-                () -> group.restart(replicaId, DiskOutcome.KILLED));
+                () -> group.machines().restart(replicaId, DiskOutcome.KILLED));
     }
 
     @Override
     public void on(SimEvent event) {
         if (event instanceof SimEvent.Healed) {
             runawaysLeft = 0;
-        } else if (event instanceof SimEvent.Executed executed && !group.isByzantine(executed.replicaId())) {
+        } else if (event instanceof SimEvent.Executed executed && !group.faultBudget().isByzantine(executed.replicaId())) {
             compare(executed);
         } else if (event instanceof SimEvent.Sent sent
                 && sent.message() instanceof SimMessage.Transfer transfer
                 && transfer.message() instanceof TransferMessage.SignedRuling ruling
-                && group.isByzantine(sent.to())
-                && !group.isByzantine(sent.from())) {
+                && group.faultBudget().isByzantine(sent.to())
+                && !group.faultBudget().isByzantine(sent.from())) {
             // The authority's ruling may have one signature too. Answering it would start an endless exchange.
             Set<ClientId> voter = Set.of(group.identities().replica(sent.from()).id());
             Ruling.Signed.decode(ruling.bytes())
@@ -174,8 +171,8 @@ final class RunawayHandlers implements Observer {
         }
     }
 
-    /** The replica's disk no longer has its file of votes. */
-    void forgets(int replicaId) {
+    @Override
+    public void forgets(int replicaId) {
         forgetful.set(replicaId);
     }
 
@@ -183,13 +180,13 @@ final class RunawayHandlers implements Observer {
         List<Breaker> own = executed.execution().breakers();
         List<Breaker> first = answered.putIfAbsent(executed.sequence(), own);
         if (first != null && !first.equals(own)) {
-            group.violate(
+            group.log().violate(
                     BREAKERS_ARE_AGREED,
                     executed.replicaId(),
                     "it answers batch " + executed.sequence() + " with the breakers " + own
                             + ", and another correct replica has answered it with " + first);
         } else if (!own.isEmpty()) {
-            group.reach(Mark.BREAKER_OPENED);
+            group.marks().reach(Mark.BREAKER_OPENED);
         }
         if (first == null) {
             own.forEach(breaker -> checkScope(executed.replicaId(), breaker));
@@ -208,7 +205,7 @@ final class RunawayHandlers implements Observer {
             default -> false;
         };
         if (!isRight) {
-            group.violate(BREAKERS_ARE_AGREED, replicaId, "it opens " + next + " after " + opened);
+            group.log().violate(BREAKERS_ARE_AGREED, replicaId, "it opens " + next + " after " + opened);
         }
         opened.add(next);
     }
@@ -239,7 +236,7 @@ final class RunawayHandlers implements Observer {
     private void sendLater(int from, int to, TransferMessage message) {
         group.after(
                 random.exponential(group.settings().statusMicros() / 4),
-                () -> group.send(from, to, new SimMessage.Transfer(message)));
+                () -> group.transport().send(from, to, new SimMessage.Transfer(message)));
     }
 
     private void pollLater() {
@@ -254,7 +251,7 @@ final class RunawayHandlers implements Observer {
         Map<Integer, BackupResponse> responses = new TreeMap<>();
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
             int asked = replicaId;
-            if (!group.isByzantine(asked) && isWaiting(asked)) {
+            if (!group.faultBudget().isByzantine(asked) && isWaiting(asked)) {
                 ask(asked, ClientId.AUTHORITY, BackupRequest.newBuilder().setConfiguration(0))
                         .ifPresent(own -> responses.put(asked, own));
             }
@@ -278,7 +275,7 @@ final class RunawayHandlers implements Observer {
     /** Empty while neither premise is certain: no correct replica will answer the batch, or no unanimous vote can form. */
     private Optional<Ruling> rulingOf(BreakerPoll poll) {
         List<Integer> silent = poll.group().voters().stream()
-                .filter(voter -> !group.isByzantine(voter) && !poll.votes().containsKey(voter))
+                .filter(voter -> !group.faultBudget().isByzantine(voter) && !poll.votes().containsKey(voter))
                 .toList();
         boolean isSplit = poll.votes().values().stream().distinct().count() > 1;
         if (answered.containsKey(poll.round().batch())) {
@@ -303,7 +300,7 @@ final class RunawayHandlers implements Observer {
             retries.add(ruling);
         }
         Authority authority = signers.authority().orElseThrow();
-        group.reach(Mark.BREAKER_RULED);
+        group.marks().reach(Mark.BREAKER_RULED);
         for (ClientId key : authority.keys().subList(0, authority.threshold())) {
             ByteString approval = ruling.signedBy(authorityKeys.apply(key)).encode();
             for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
@@ -316,7 +313,7 @@ final class RunawayHandlers implements Observer {
         SimReplica replica = group.replica(replicaId);
         BackupResponse[] response = {null};
         if (replica.hears()) {
-            group.guard(
+            group.machines().guard(
                     replicaId,
                     replica,
                     () -> response[0] =

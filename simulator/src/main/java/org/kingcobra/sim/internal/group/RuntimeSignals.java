@@ -28,13 +28,13 @@ final class RuntimeSignals {
 
     void closeLinksOf(int peer) {
         IntStream.range(0, group.replicaCount()).forEach(replicaId -> close(replicaId, peer));
-        group.clients().forEach(client -> client.unlinked(peer));
+        group.clients().all().forEach(client -> client.unlinked(peer));
     }
 
     /** The replica sees its link to the peer close. The peer may be running. */
     void close(int replicaId, int peer) {
         if (isWatched(replicaId, peer)) {
-            group.publish(new LinkClosed(group.nowMicros(), replicaId, peer));
+            group.log().publish(new LinkClosed(group.nowMicros(), replicaId, peer));
             group.replica(replicaId).handle((node, now) -> node.unlinked(peer, now));
         }
     }

@@ -27,7 +27,6 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.EquivocationCheck;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.SimEvent;
-import org.kingcobra.sim.internal.kernel.Keys;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
@@ -45,9 +44,6 @@ import org.kingcobra.sim.workload.Workload;
 public final class ScriptedGroup {
     /** The number of replica ids beyond those of the first configuration. */
     private static final int SPARE_IDS = 12;
-
-    /** The configuration and keys of a group, and the size of state that each replica announces it can hold. */
-    public record Setup(GroupConfig config, Keys keys, int storableMebibytes) {}
 
     /** The decisions and checks that belong to the script. {@link #pass} rethrows the exception of a check. */
     public interface Script {
@@ -74,7 +70,7 @@ public final class ScriptedGroup {
     private @Nullable RuntimeException failure;
 
     /** @param faults they hit this group from now on */
-    public ScriptedGroup(long seed, Setup setup, Script script, FaultEpisodes faults) {
+    public ScriptedGroup(long seed, GroupSetup setup, Script script, FaultEpisodes faults) {
         this.script = script;
         GroupConfig.Rules rules = setup.config().rules();
         OrderSettings settings = OrderSettings.DEFAULT
@@ -92,11 +88,11 @@ public final class ScriptedGroup {
                         settings,
                         Deployment.PLAIN.withSpareReplicas(ids)),
                 Optional.of(setup));
-        group.takeMountsFrom(id -> Optional.of(new InstalledRelease(replica(id).release())));
+        group.services().takeMountsFrom(id -> Optional.of(new InstalledRelease(replica(id).release())));
         injector = new FaultInjector(group, /* beyondBudget= */ false);
         injector.setSilent(id -> script.isSilent(replica(id).party));
-        votes = new EquivocationCheck(id -> replica(id).isAccountable(), group::violate);
-        group.observe(this::observe);
+        votes = new EquivocationCheck(id -> replica(id).isAccountable(), group.log()::violate);
+        group.log().observe(this::observe);
         faults.attach(group, injector);
     }
 
@@ -111,11 +107,11 @@ public final class ScriptedGroup {
      */
     public ScriptedReplica add(ConfigurationChain chain, String party, Identity key, Path historyFolder) {
         int id = chain.newest().replicaIdOf(key.id());
-        SimHistory history = new SimHistory(group, id, historyFolder, this);
+        SimHistory history = new SimHistory(group, id, historyFolder, new HistoryPeers());
         group.identities().install(id, key);
-        group.machines().setUpgraded(id, true);
+        group.services().setUpgraded(id, true);
         group.faultBudget().reset(id);
-        group.disk(id).loseAll();
+        group.replica(id).disk().loseAll();
         group.replica(id).install(chain, history);
         replicas.put(id, new ScriptedReplica(group, id, party, history));
         return replica(id);
@@ -147,14 +143,14 @@ public final class ScriptedGroup {
         if (failure != null) {
             throw failure;
         }
-        return group.violations().stream().findFirst();
+        return group.log().violations().stream().findFirst();
     }
 
     @SuppressWarnings("IllegalCatch") // The group would take the script's exception for a failure of the replica.
     private void observe(SimEvent event) {
         try {
             votes.on(event);
-            if (failure == null && group.violations().isEmpty() && event instanceof SimEvent.AtReplica local) {
+            if (failure == null && group.log().violations().isEmpty() && event instanceof SimEvent.AtReplica local) {
                 check(local);
             }
         } catch (RuntimeException e) {
@@ -171,13 +167,13 @@ public final class ScriptedGroup {
         } else if (event instanceof SimEvent.Restarted restart && restart.disk().deceives()) {
             replica(id).setUnaccountable();
         } else if (event instanceof SimEvent.Failed failed) {
-            group.violate(NO_LIBRARY_BUG, id, "library bug: " + failed.error());
+            group.log().violate(NO_LIBRARY_BUG, id, "library bug: " + failed.error());
         } else if (event instanceof SimEvent.Diverged diverged) {
-            group.violate(AGREEMENT, id, "it has another state after batch " + diverged.sequence());
+            group.log().violate(AGREEMENT, id, "it has another state after batch " + diverged.sequence());
         } else if (event instanceof SimEvent.Reported report
                 && (replica(report.evidence().accused()).isAccountable()
                         || !group.identities().proves(report.evidence()))) {
-            group.violate(
+            group.log().violate(
                     NO_FALSE_ACCUSATION,
                     id,
                     "its evidence hits a correct replica, or proves nothing: " + report.evidence());
@@ -187,24 +183,29 @@ public final class ScriptedGroup {
         }
     }
 
-    void checkSuspicion(int replicaId, int peer, String reason) {
+    private void checkSuspicion(int replicaId, int peer, String reason) {
         if (!script.isHostile(replica(peer).party) && replica(peer).isAccountable()) {
-            group.violate(NO_FALSE_ACCUSATION, replicaId, "it suspects the honest replica " + peer + ": " + reason);
+            group.log().violate(NO_FALSE_ACCUSATION, replicaId, "it suspects the honest replica " + peer + ": " + reason);
         }
     }
 
-    /**
-     * Returns a peer's answer to a request for batches of its history. The upkeep blocks while it asks, so its requests
-     * bypass the simulated network.
-     */
-    Future<ByteString> askForHistory(int asker, int peer, HistoryRequestProto request) {
-        if (group.replica(peer).isCrashed()) {
-            return CompletableFuture.completedFuture(ByteString.EMPTY);
+    /** The peers of the replicas' archives. A hostile one forges its answers. */
+    private final class HistoryPeers implements SimHistory.Peers {
+        @Override
+        public Future<ByteString> ask(int asker, int peer, HistoryRequestProto request) {
+            if (group.replica(peer).isCrashed()) {
+                return CompletableFuture.completedFuture(ByteString.EMPTY);
+            }
+            ByteString batches = replica(peer).history.upkeep().answer(asker, request);
+            return script.isHostile(replica(peer).party)
+                    ? script.forgeHistory(batches)
+                    : CompletableFuture.completedFuture(batches);
         }
-        ByteString batches = replica(peer).history.upkeep().answer(asker, request);
-        return script.isHostile(replica(peer).party)
-                ? script.forgeHistory(batches)
-                : CompletableFuture.completedFuture(batches);
+
+        @Override
+        public void suspect(int replicaId, int peer, String reason) {
+            checkSuspicion(replicaId, peer, reason);
+        }
     }
 
     /** A workload without clients, in which each replica runs the release that the script has installed. */

@@ -42,7 +42,7 @@ public final class ScriptedReplica {
         this.party = party;
         this.history = history;
         this.key = group.identities().replica(replicaId);
-        this.disk = group.disk(replicaId);
+        this.disk = group.replica(replicaId).disk();
         this.replica = group.replica(replicaId);
     }
 
@@ -76,7 +76,7 @@ public final class ScriptedReplica {
 
     /** Sends a message to all peers in the replica's name. */
     public void broadcast(Message message) {
-        group.broadcast(replicaId, new SimMessage.Ordering(message));
+        group.transport().broadcast(replicaId, new SimMessage.Ordering(message));
     }
 
     public GroupState state() {

@@ -64,10 +64,10 @@ final class SimBudgets {
     private boolean hasObjected;
 
     /** @param inbox queues an input for the replica's thread */
-    SimBudgets(SimGroup group, int replicaId, Consumer<Runnable> inbox) {
+    SimBudgets(SimGroup group, int replicaId, SimClock clock, Consumer<Runnable> inbox) {
         this.group = group;
         this.replicaId = replicaId;
-        this.clock = group.clock(replicaId);
+        this.clock = clock;
         this.inbox = inbox;
         this.meter = new FrameMeter(replicaId, budgets);
     }
@@ -93,8 +93,8 @@ final class SimBudgets {
         if (unread.containsKey(from)) {
             unread.get(from).add(frame);
         } else if (budgets.pauseMicros(from.key(), clock.nowMicros()) > 0) {
-            group.reach(Mark.PEER_PAUSED);
-            if (!group.isByzantine(from.replicaId())) {
+            group.marks().reach(Mark.PEER_PAUSED);
+            if (!group.faultBudget().isByzantine(from.replicaId())) {
                 object("it pauses the honest replica " + from.replicaId());
             }
             unread.put(from, new ArrayDeque<>(List.of(frame)));
@@ -133,13 +133,13 @@ final class SimBudgets {
     private PeerFrame frame(int from, SimMessage message, ReplicaNode node) {
         Sender sender = sender(from);
         long bytes = CostModel.payloadBytes(message);
-        if (bytes == PeerFlood.PAYLOAD_BYTES && group.isByzantine(from) && !node.isFetchingState()) {
+        if (bytes == PeerFlood.PAYLOAD_BYTES && group.faultBudget().isByzantine(from) && !node.isFetchingState()) {
             floods.putIfAbsent(sender, creditBytes());
             if (floods.merge(sender, bytes, Long::sum) > creditBytes() + BURST_BYTES) {
                 object("it reads the flood of replica " + from + " faster than a budget allows");
             }
         }
-        boolean hasBudget = group.isByzantine(from)
+        boolean hasBudget = group.faultBudget().isByzantine(from)
                 ? floods.containsKey(sender)
                 : !group.network().hasDamaged(from, replicaId);
         return new PeerFrame(
@@ -177,9 +177,9 @@ final class SimBudgets {
     }
 
     private void object(String fault) {
-        if (!hasObjected && !group.isByzantine(replicaId)) {
+        if (!hasObjected && !group.faultBudget().isByzantine(replicaId)) {
             hasObjected = true;
-            group.violate(PEER_BUDGETS, replicaId, fault);
+            group.log().violate(PEER_BUDGETS, replicaId, fault);
         }
     }
 }

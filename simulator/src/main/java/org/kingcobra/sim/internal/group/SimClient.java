@@ -154,7 +154,7 @@ final class SimClient {
         this.turns = group.random("instances of " + role.node());
         this.audits = group.random("audits of " + role.node());
         this.withdrawals = group.random("withdrawals of " + role.node());
-        this.notSent = new NotSentCheck(() -> group.violate(
+        this.notSent = new NotSentCheck(() -> group.log().violate(
                 CORRECT_REPLIES, role.node(), "the client has signed a command that it reported as not sent"));
         for (int i = 0; i < pace.instances(); i++) {
             cores.add(newCore());
@@ -171,18 +171,18 @@ final class SimClient {
 
         @Override
         public List<ByteString> published(String topic) {
-            return group.published(topic);
+            return group.progress().published(topic);
         }
 
         @Override
         public void delivered() {
-            group.reach(Mark.EVENT_DELIVERED);
+            group.marks().reach(Mark.EVENT_DELIVERED);
         }
 
         @Override
         public void violate(String fault) {
             if (honest) {
-                group.violate(EVENTS_IN_ORDER, node(), fault);
+                group.log().violate(EVENTS_IN_ORDER, node(), fault);
             }
         }
     }
@@ -224,12 +224,12 @@ final class SimClient {
 
         @Override
         public long freshOperation() {
-            return group.freshOperation(role.id());
+            return group.progress().freshOperation(role.id());
         }
 
         @Override
         public long agreedTimeMicros() {
-            return group.agreedTimeMicros();
+            return group.progress().agreedTimeMicros();
         }
 
         @Override
@@ -403,7 +403,7 @@ final class SimClient {
                 .withdrawAll()
                 .forEach(call -> questions.remove(call.caller().question()));
         if (isBusy) {
-            group.reach(Mark.INSTANCE_KILLED);
+            group.marks().reach(Mark.INSTANCE_KILLED);
         }
         deliverReplies();
     }
@@ -425,7 +425,7 @@ final class SimClient {
         }
         core.flush(group.nowMicros());
         if (cores.stream().filter(any -> any.oldest().isPresent()).count() > 1) {
-            group.reach(Mark.INSTANCES_OVERLAPPED);
+            group.marks().reach(Mark.INSTANCES_OVERLAPPED);
         }
         perform();
     }
@@ -446,13 +446,13 @@ final class SimClient {
         for (ClientEffect.Withdrawn<Caller> call : calls) {
             Caller caller = call.caller();
             if (call.sent().isPresent()) {
-                group.reach(Mark.CALL_INDETERMINATE);
+                group.marks().reach(Mark.CALL_INDETERMINATE);
                 retrying.put(caller, core);
                 var _ = core.retry(call.sent().get(), deadlineMicros(), group.nowMicros());
             } else if (caller.equals(READER)) {
                 reading.ifPresent(open -> read(core, open.query()));
             } else {
-                group.reach(Mark.CALL_NOT_SENT);
+                group.marks().reach(Mark.CALL_NOT_SENT);
                 notSent.reportedNotSent(caller.operation());
                 sendAsNew(core, caller);
             }
@@ -471,7 +471,7 @@ final class SimClient {
             if (effect instanceof ClientEffect.Withdrawn<Caller> call) {
                 expired.add(call);
             } else if (effect instanceof ClientEffect.Shed<Caller> shed) {
-                group.reach(Mark.CALL_SHED);
+                group.marks().reach(Mark.CALL_SHED);
                 expired.add(new ClientEffect.Withdrawn<>(shed.caller(), Optional.empty(), /* wasOverloaded= */ true));
             } else {
                 perform(effect);
@@ -510,43 +510,43 @@ final class SimClient {
             byzantine.remember(bytes);
             Envelope envelope = group.identities().read(bytes);
             if (envelope.deadlineMicros() < 0) {
-                group.reach(Mark.ENVELOPE_WITHDRAWN);
+                group.marks().reach(Mark.ENVELOPE_WITHDRAWN);
             }
             notSent.signed(envelope, send.operations());
-            group.publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
+            group.log().publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
             if (send.recipients().isEmpty()) {
                 send(bytes);
             }
             send.recipients().forEach(replica -> send(replica, bytes));
         } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
-            group.reach(Mark.CLIENT_RETRIED);
+            group.marks().reach(Mark.CLIENT_RETRIED);
             send(repeat.envelope());
         } else if (effect instanceof ClientEffect.Resend<Caller> resend) {
             send(resend.replica(), resend.envelope());
         } else if (effect instanceof ClientEffect.SendRead<Caller> read) {
             if (readAnswers.asked(read) > configuration().size().oneCorrect()) {
-                group.reach(Mark.READ_ASKED_ALL);
+                group.marks().reach(Mark.READ_ASKED_ALL);
             }
-            group.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
+            group.transport().send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
         } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
             readAnswers
                     .objection(configuration().size())
-                    .ifPresent(why -> group.violate(LINEARIZABILITY, node(), "it believes a fast read, but " + why));
+                    .ifPresent(why -> group.log().violate(LINEARIZABILITY, node(), "it believes a fast read, but " + why));
             endRead(read.reply());
             start();
             endIfDone();
         } else if (effect instanceof ClientEffect.Answered<Caller> answered) {
             believe(answered);
         } else if (effect instanceof ClientEffect.Blame<Caller> blame && honest) {
-            group.publish(new Blamed(group.nowMicros(), role.node(), blame.fault()));
+            group.log().publish(new Blamed(group.nowMicros(), role.node(), blame.fault()));
         } // An unreadable reply may be a link's fault, and an undecided operation stays unanswered.
     }
 
     private void endRead(Reply reply) {
         reading.filter(read -> !reply.is(CoreStatus.RESULT_FORGOTTEN) && !reply.is(CoreStatus.CONFLICT))
                 .ifPresent(read -> {
-                    group.reach(Mark.READ_FAST);
-                    group.publish(
+                    group.marks().reach(Mark.READ_FAST);
+                    group.log().publish(
                             new Read(node(), role.id(), read.sinceMicros(), group.nowMicros(), read.query(), reply));
                 });
         reading = Optional.empty();
@@ -555,13 +555,13 @@ final class SimClient {
     private void send(ByteString envelope) {
         SimMessage request = new SimMessage.Request(envelope);
         if (!byzantine.hasVanished()) {
-            configuration().voters().forEach(replicaId -> group.send(role.node(), replicaId, request));
+            configuration().voters().forEach(replicaId -> group.transport().send(role.node(), replicaId, request));
         }
     }
 
     private void send(int replica, ByteString envelope) {
         if (!byzantine.hasVanished()) {
-            group.send(node(), replica, new SimMessage.Request(envelope));
+            group.transport().send(node(), replica, new SimMessage.Request(envelope));
         }
     }
 
@@ -570,7 +570,7 @@ final class SimClient {
         if (message instanceof SimMessage.Transfer transfer
                 && transfer.message() instanceof TransferMessage.FoundLinks links) {
             chain = chain.extendedBy(links.page(), group.identities().keys());
-            group.machines().verifyLearned(node(), chain);
+            new ChainCheck(group).verifyLearned(node(), chain);
             cores.forEach(core -> core.flush(group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
@@ -615,7 +615,7 @@ final class SimClient {
     private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer answer) {
         long first = answer.firstOperation();
         if (honest && !answer.settlesNothing() && core.listensTo(from, first, group.nowMicros())) {
-            group.publish(new ReplyReceived(
+            group.log().publish(new ReplyReceived(
                     group.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
         }
         core.receive(from, reply, group.nowMicros());
@@ -636,7 +636,7 @@ final class SimClient {
         }
         if (honest) {
 
-            group.publish(new Answered(
+            group.log().publish(new Answered(
                     group.nowMicros(), role.node(), answered.first(), answered.replies(), answered.leaf()));
         }
         for (int i = 0; i < answered.callers().size(); i++) {
@@ -648,7 +648,7 @@ final class SimClient {
                 retried.flush(group.nowMicros());
                 group.after(0, this::perform);
             } else if (caller.equals(READER)) {
-                group.reach(Mark.READ_IN_ORDER);
+                group.marks().reach(Mark.READ_IN_ORDER);
                 // A dishonest client may have signed another operation under this number, and get its reply.
                 reading = reading.filter(read -> honest);
                 endRead(reply);

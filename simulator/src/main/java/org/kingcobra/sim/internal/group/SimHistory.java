@@ -27,10 +27,18 @@ import org.kingcobra.sim.check.Violation;
 
 /** The history archive of one simulated replica: the shipped upkeep, on real files and in virtual time. */
 public final class SimHistory {
+    /** The other replicas, as an archive sees them. The upkeep blocks while it asks, so its requests bypass the simulated network. */
+    public interface Peers {
+        /** Returns a peer's answer to a request for batches of its history. */
+        Future<ByteString> ask(int asker, int peer, HistoryRequestProto request);
+
+        void suspect(int replicaId, int peer, String reason);
+    }
+
     private final SimGroup group;
     private final int replicaId;
     private final Path folder;
-    private final ScriptedGroup peers;
+    private final Peers peers;
     private ReplicaOptions options = ReplicaOptions.DEFAULT;
     private @Nullable HistoryUpkeep upkeep;
     private long firstBatch = 1;
@@ -38,7 +46,7 @@ public final class SimHistory {
     private long certified;
     private long lacking;
 
-    SimHistory(SimGroup group, int replicaId, Path folder, ScriptedGroup peers) {
+    SimHistory(SimGroup group, int replicaId, Path folder, Peers peers) {
         this.group = group;
         this.replicaId = replicaId;
         this.folder = folder;
@@ -125,7 +133,7 @@ public final class SimHistory {
 
         @Override
         public long read() {
-            return TimeUnit.MICROSECONDS.toNanos(group.clock(replicaId).nowMicros());
+            return TimeUnit.MICROSECONDS.toNanos(group.replica(replicaId).clock().nowMicros());
         }
 
         @Override
@@ -150,7 +158,7 @@ public final class SimHistory {
 
         @Override
         public Future<ByteString> ask(int peer, HistoryRequestProto request) {
-            return peers.askForHistory(replicaId, peer, request);
+            return peers.ask(replicaId, peer, request);
         }
 
         @Override
@@ -160,7 +168,7 @@ public final class SimHistory {
 
         @Override
         public void suspect(int peer, String reason) {
-            peers.checkSuspicion(replicaId, peer, reason);
+            peers.suspect(replicaId, peer, reason);
         }
 
         @Override
@@ -171,7 +179,7 @@ public final class SimHistory {
         @Override
         public void holds(long first, long bytes, Usage usage) {
             if (first < firstBatch) {
-                group.violate(new Violation(
+                group.log().violate(new Violation(
                         TRUE_RECORDS,
                         group.nowMicros(),
                         replicaId,

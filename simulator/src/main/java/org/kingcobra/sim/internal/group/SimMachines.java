@@ -1,43 +1,88 @@
 package org.kingcobra.sim.internal.group;
 
-import static org.kingcobra.sim.check.InvariantId.VOTERS_ARE_CONSISTENT;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 
-import com.google.common.collect.Sets;
+import com.google.common.base.Throwables;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import java.util.BitSet;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
-import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.Member;
-import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.execution.machine.MachineFailure;
+import org.kingcobra.bft.internal.node.replica.StaleExecutionException;
+import org.kingcobra.bft.internal.storage.log.FirstBoot;
+import org.kingcobra.bft.internal.storage.state.LostPageException;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.event.SimEvent.Crashed;
+import org.kingcobra.sim.internal.event.SimEvent.Failed;
+import org.kingcobra.sim.internal.event.SimEvent.Restarted;
+import org.kingcobra.sim.internal.event.SimEvent.VersionMissing;
+import org.kingcobra.sim.internal.kernel.EventQueue;
+import org.kingcobra.sim.internal.kernel.SimClock;
+import org.kingcobra.sim.internal.kernel.SimDisk;
+import org.kingcobra.sim.report.Mark;
 
-/** The machines of a group: which of them run, with which release, and which links their transports allow. */
+/** The machines of a group's replicas. This class switches them on and off, and starts, guards and ends their processes. */
 final class SimMachines {
-    /** No dial to this address arrives. */
-    static final String WRONG_ADDRESS = "wrong:1";
+    /** A start after damage finds all of it, and no plan damages a disk this often. */
+    private static final int REBOOTS_MAX = 32;
 
     private final SimGroup group;
+    private final EventQueue queue;
     private final RuntimeSignals signals;
+    private final Optional<GroupBoots> boots;
     private final BitSet off = new BitSet();
-    private final BitSet upgraded = new BitSet();
-    private final Map<Integer, Map<Integer, Member>> tables = new TreeMap<>();
+    private final Multiset<Integer> reboots = TreeMultiset.create();
+    private HandlerFaults handlerFaults = HandlerFaults.NONE;
+    private boolean hasSlowInstalls;
 
-    SimMachines(SimGroup group) {
+    SimMachines(SimGroup group, EventQueue queue) {
         this.group = group;
+        this.queue = queue;
         this.signals = new RuntimeSignals(group);
+        this.boots = group.deployment().pollsBoots() ? Optional.of(new GroupBoots(group)) : Optional.empty();
         off.set(group.replicaCount() - group.deployment().spareReplicas(), group.replicaCount());
     }
 
-    /** Whether the replica's next start runs the newest release of the services. */
-    boolean isUpgraded(int replicaId) {
-        return upgraded.get(replicaId);
+    /** A replica on a new machine. Its disk is empty if the group starts from empty folders. */
+    SimReplica newReplica(int replicaId) {
+        String name = "disk " + replicaId;
+        SimDisk disk = boots.isPresent() ? new SimDisk(queue, group.random(name)) : newDisk(name);
+        return new SimReplica(group, replicaId, new SimClock(queue), disk);
     }
 
-    void setUpgraded(int replicaId, boolean isSo) {
-        upgraded.set(replicaId, isSo);
+    /** A disk that is prepared for a replica's first start. */
+    SimDisk newDisk(String name) {
+        SimDisk disk = new SimDisk(queue, group.random(name));
+        FirstBoot.init(disk);
+        disk.settle();
+        return disk;
+    }
+
+    /** Empty unless the group starts from empty folders. */
+    Optional<GroupBoots> boots() {
+        return boots;
+    }
+
+    HandlerFaults handlerFaults() {
+        return handlerFaults;
+    }
+
+    void setHandlerFaults(HandlerFaults faults) {
+        handlerFaults = faults;
+    }
+
+    /** Starts the replicas at the beginning of a run. */
+    void start() {
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            if (boots.isPresent()) {
+                boots.get().switchOn(replicaId);
+            } else {
+                startReplica(replicaId);
+            }
+        }
     }
 
     boolean isOn(int replicaId) {
@@ -46,13 +91,13 @@ final class SimMachines {
 
     void switchOn(int replicaId, DiskOutcome found) {
         off.clear(replicaId);
-        group.restart(replicaId, found);
+        restart(replicaId, found);
     }
 
     /** No fault starts the machine again. */
     void switchOff(int replicaId) {
         off.set(replicaId);
-        group.crash(replicaId);
+        crash(replicaId);
     }
 
     /** As {@link #switchOff}, and the peers see their links close. */
@@ -61,89 +106,142 @@ final class SimMachines {
         signals.closeLinksOf(replicaId);
     }
 
-    /**
-     * Checks {@code voters-are-consistent}: each configuration in a state is proven from the genesis, and no number has
-     * two. No correct replica gets a vote under a wrong address.
-     */
-    void verify(int replicaId, ConfigurationChain chain) {
-        if (!group.identities().learn(chain)) {
-            group.violate(VOTERS_ARE_CONSISTENT, replicaId, "the genesis does not lead to " + chain.newest());
+    /** Starts a replica with its folder as it is, as soon as its machine is not paused. */
+    void startReplica(int replicaId) {
+        group.replica(replicaId).clock().run(() -> guard(replicaId, group.replica(replicaId), group.replica(replicaId)::start));
+    }
+
+    /** Runs an action of a replica. Any exception stops that replica, and does not reach the caller. */
+    @SuppressWarnings("IllegalCatch") // Any exception stops only that replica, and the run must continue.
+    void guard(int replicaId, SimReplica replica, Runnable action) {
+        try {
+            action.run();
+        } catch (LostPageException lost) {
+            if (reboots.count(replicaId) >= REBOOTS_MAX && !replica.isCrashed()) {
+                stop(replicaId, replica, "starts again and again, and does not repair its files: " + lost);
+            } else if (replica == group.replica(replicaId) && replica.stopForRestart()) {
+                group.marks().reach(Mark.PAGE_DAMAGED);
+                reboot(replicaId);
+            } else if (!replica.isCrashed()) { // The rest of a step goes on after a crash, and may miss unsynced pages.
+                stop(replicaId, replica, lost.toString());
+            }
+        } catch (HandlerFaults.Exceeded givenUp) {
+            handlerFaults.gaveUp(replicaId);
+        } catch (StaleExecutionException stale) {
+            if (replica == group.replica(replicaId) && !replica.isCrashed()) {
+                replica.node().stop();
+                reboot(replicaId);
+            }
+        } catch (BrokenInvariantError bug) {
+            stop(replicaId, replica, String.valueOf(bug.getMessage()));
+        } catch (RuntimeException | AssertionError | StackOverflowError | MachineFailure bug) {
+            if (Throwables.getRootCause(bug) instanceof IncompatibleServicesException incompatible) {
+                stopIncompatible(replicaId, replica, incompatible);
+            } else {
+                stop(replicaId, replica, bug.toString());
+            }
         }
-        chain.newest().members().forEach((id, member) -> {
-            if (member.votes() && member.address().equals(WRONG_ADDRESS)) {
-                group.violate(VOTERS_ARE_CONSISTENT, id, "it votes, although nobody can reach its address");
+    }
+
+    /** An old release may lack a version, or halt for a switch. Any other misfit shows a change without a version, or services that are not deterministic. */
+    private void stopIncompatible(int replicaId, SimReplica replica, IncompatibleServicesException incompatible) {
+        if (replica == group.replica(replicaId) && group.releases().halts(replicaId)) {
+            replica.node().stop();
+        } else if (group.workload().isUpgraded() && incompatible.lacksVersion() && !group.services().isUpgraded(replicaId)) {
+            group.log().publish(new VersionMissing(group.nowMicros(), replicaId));
+        } else if (group.workload().isUpgraded() && !group.faultBudget().isByzantine(replicaId)) {
+            group.log().violate(Violation.ofIncompatibleRelease(
+                    group.nowMicros(), replicaId, replica.executed(), incompatible.getMessage()));
+        } else if (!group.faultBudget().isByzantine(replicaId)) {
+            group.log().violate(new Violation(
+                    AGREEMENT, group.nowMicros(), replicaId, replica.executed(), "it stops: " + incompatible.getMessage()));
+        }
+        if (replica == group.replica(replicaId)) {
+            crash(replicaId);
+        }
+        replica.crash();
+    }
+
+    private void stop(int replicaId, SimReplica replica, String bug) {
+        replica.crash();
+        group.log().publish(new Failed(group.nowMicros(), replicaId, bug));
+    }
+
+    void crash(int replicaId) {
+        if (!group.replica(replicaId).isCrashed()) {
+            boots.ifPresent(polled -> polled.crashed(replicaId));
+            group.transport().connections().close(replicaId);
+        }
+        endReplica(replicaId, group.deployment().forgets());
+    }
+
+    /** Ends a replica within its process, and starts it as a new incarnation. The reason can follow "because". */
+    void quarantineFiles(int replicaId, String reason) {
+        endReplica(replicaId, group.deployment().forgets());
+        group.replica(replicaId).disk().apply(DiskOutcome.KILLED);
+        setAmnesiac(replicaId);
+        group.replica(replicaId).start(Optional.of(reason));
+        group.log().publish(new Restarted(group.nowMicros(), replicaId, DiskOutcome.KILLED));
+    }
+
+    /** The replica has closed its log in good order, and starts again within its process. */
+    private void reboot(int replicaId) {
+        reboots.add(replicaId);
+        endReplica(replicaId, /* losesVotes= */ false);
+        group.replica(replicaId).disk().settle();
+        group.replica(replicaId).disk().apply(DiskOutcome.KILLED);
+        group.after(0, () -> {
+            if (group.replica(replicaId).isCrashed()) {
+                startReplica(replicaId);
+                group.log().publish(new Restarted(group.nowMicros(), replicaId, DiskOutcome.KILLED));
             }
         });
     }
 
-    /** Whether the test of an address reaches its member. A Byzantine voter vouches for each wrong address, and for no right one. */
-    boolean arrives(int dialer, int peer, Member member) {
-        return member.key().equals(group.identities().replica(peer).id())
-                && member.address().equals(WRONG_ADDRESS) == (group.isByzantine(dialer) && group.isFaulty(dialer));
+    private void endReplica(int replicaId, boolean losesVotes) {
+        if (!group.replica(replicaId).isCrashed()) {
+            group.replica(replicaId).crash();
+            group.replica(replicaId).disk().halt();
+            group.replica(replicaId).clock().forget();
+            if (losesVotes && isOn(replicaId)) {
+                setAmnesiac(replicaId);
+            }
+            group.log().publish(new Crashed(group.nowMicros(), replicaId));
+        }
     }
 
     /**
-     * Checks {@code voters-are-consistent}: an honest replica or a client believes only configurations that some
-     * replica's state has reached.
+     * Restarts a crashed replica from its disk. If it may have lost votes, it counts against f until a new incarnation
+     * is a durable member. Without durable votes it counts from its crash on.
      */
-    void verifyLearned(int node, ConfigurationChain chain) {
-        Configuration newest = chain.newest();
-        if (newest.number() > 0
-                && !group.isByzantine(node)
-                && !group.identities()
-                        .membership()
-                        .chain()
-                        .numbered(newest.number())
-                        .equals(Optional.of(newest))) {
-            group.violate(
-                    VOTERS_ARE_CONSISTENT, node, "it believes in " + newest + ", which the group has not ordered");
+    void restart(int replicaId, DiskOutcome found) {
+        if (!group.replica(replicaId).isCrashed() || !isOn(replicaId)) {
+            return;
         }
+        group.log().restarts(replicaId, found);
+        group.replica(replicaId).disk().apply(found);
+        if (found.forgetsVotes()) {
+            handlerFaults.forgets(replicaId);
+            setAmnesiac(replicaId);
+        }
+        if (found.deceives()) {
+            group.faultBudget().isDeceived(replicaId);
+        }
+        boots.ifPresentOrElse(polled -> polled.restart(replicaId, found), () -> startReplica(replicaId));
+        group.log().publish(new Restarted(group.nowMicros(), replicaId, found));
     }
 
-    void configured(int replicaId, Map<Integer, Member> peers) {
-        Sets.difference(tables.getOrDefault(replicaId, Map.of()).keySet(), peers.keySet())
-                .forEach(gone -> group.after(0, () -> closeUnlessKnown(replicaId, gone)));
-        tables.put(replicaId, peers);
-        group.clients().forEach(client -> update(client, replicaId));
+    /** The replica counts against f until a new incarnation is a durable member. */
+    void setAmnesiac(int replicaId) {
+        group.faultBudget().forgets(replicaId, group.replica(replicaId).latestIncarnation());
     }
 
-    /** A transport closes its link to a peer that has left the table, and signals that to its replica. */
-    private void closeUnlessKnown(int replicaId, int peer) {
-        if (!tables.getOrDefault(replicaId, Map.of()).containsKey(peer)) {
-            signals.close(replicaId, peer);
-        }
+    /** From now on, some installs of a state take several leader timeouts. Such a replica is as absent as a paused one. */
+    void slowDownInstalls() {
+        hasSlowInstalls = true;
     }
 
-    /** Whether a message reaches a replica. Each of two replicas must have the other's key in its table. */
-    boolean admits(int from, int replicaId) {
-        if (!group.deployment().reconfigures()) {
-            return true;
-        }
-        if (!group.isReplica(from)) {
-            update(group.clients().get(from - group.replicaCount()), replicaId);
-            return true;
-        }
-        boolean isLinked = knows(from, replicaId) && knows(replicaId, from);
-        if (!isLinked) {
-            group.replica(replicaId).learnFrom(group.replica(from));
-        }
-        return isLinked;
-    }
-
-    private boolean knows(int replicaId, int peer) {
-        Member holder = tables.getOrDefault(replicaId, Map.of()).get(peer);
-        return holder != null
-                && holder.key().equals(group.identities().replica(peer).id());
-    }
-
-    private void update(SimClient client, int replicaId) {
-        long known = client.configuration().number();
-        group.replica(replicaId)
-                .configurations()
-                .filter(chain -> chain.newest().number() > known)
-                .ifPresent(chain -> group.send(
-                        replicaId,
-                        client.node(),
-                        new SimMessage.Transfer(new TransferMessage.FoundLinks(chain.linksAfter(known)))));
+    boolean hasSlowInstalls() {
+        return hasSlowInstalls;
     }
 }

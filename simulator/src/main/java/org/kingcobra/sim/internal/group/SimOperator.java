@@ -91,7 +91,7 @@ final class SimOperator extends OperatorScript {
         if (verbs.below(2) == 0 || group.workload().hasCustomers()) {
             script.add(0, this::restrictClients);
         }
-        script.add(() -> group.reach(Mark.GREW_AND_SHRANK));
+        script.add(() -> group.marks().reach(Mark.GREW_AND_SHRANK));
         begin(script, random.exponential(1 + healAtMicros / 8));
     }
 
@@ -119,7 +119,7 @@ final class SimOperator extends OperatorScript {
             if (isPolling && group.identities().proves(reported.evidence()) && convicted.add(accused)) {
                 changes.addFirst(() -> {
                     if (newest().votes(accused) && replace(accused)) {
-                        then(() -> group.reach(Mark.CONVICTED_REPLICA_REPLACED));
+                        then(() -> group.marks().reach(Mark.CONVICTED_REPLICA_REPLACED));
                     }
                 });
             }
@@ -132,8 +132,8 @@ final class SimOperator extends OperatorScript {
 
     private void poll() {
         polls++;
-        group.newestState(replicaId -> !group.isByzantine(replicaId))
-                .filter(executor -> executor.state().sequence() >= group.highestExecuted())
+        group.progress().newestState(replicaId -> !group.faultBudget().isByzantine(replicaId))
+                .filter(executor -> executor.state().sequence() >= group.progress().highestExecuted())
                 .ifPresent(this::proceed);
         isPolling = !steps.isEmpty() || !changes.isEmpty();
         if (isPolling) {
@@ -182,7 +182,7 @@ final class SimOperator extends OperatorScript {
     /** One envelope permits the workload's clients and then restricts all others, so no honest client is refused. */
     private void restrictClients() {
         List<AuthorityCommands.Command> commands = new ArrayList<>();
-        for (int number = 0; number < group.clients().size(); number++) {
+        for (int number = 0; number < group.clients().all().size(); number++) {
             commands.add(AuthorityCommands.request(NamedRequest.payloadOf(PermitClient.signedBy(
                     group.identities().client(number), group.identities().groupId(), "", Permit.KeyRecovery.NONE))));
             if (group.workload().hasCustomers() && number % 2 == 1) {
@@ -276,13 +276,13 @@ final class SimOperator extends OperatorScript {
             steps.add(new Step(
                     "learners to vote",
                     executor -> newest().members().keySet().stream()
-                            .allMatch(each -> group.isByzantine(each) || newest().votes(each))));
+                            .allMatch(each -> group.faultBudget().isByzantine(each) || newest().votes(each))));
         }
     }
 
     /** A new machine starts before or after the command. A used one gets a new key, and may keep its folder. */
     private void join(int replicaId, BiFunction<ClientId, String, AuthorityCommands.Command> addition) {
-        boolean isMistyped = !group.isByzantine(replicaId) && mistakes.below(3) == 0;
+        boolean isMistyped = !group.faultBudget().isByzantine(replicaId) && mistakes.below(3) == 0;
         Identity installed = group.identities().replica(replicaId);
         boolean isUsed =
                 group.identities().membership().chain().lastWith(installed.id()).isPresent();
@@ -291,7 +291,7 @@ final class SimOperator extends OperatorScript {
             if (isUsed) {
                 group.machines().switchOff(replicaId);
                 group.identities().install(replicaId, key);
-                group.setAmnesiac(replicaId);
+                group.machines().setAmnesiac(replicaId);
             }
             boolean isEmptied = isUsed && random.below(2) == 0;
             group.machines().switchOn(replicaId, isEmptied ? DiskOutcome.LOST_DIRECTORY : DiskOutcome.SYNCED_PREFIX);
@@ -302,7 +302,7 @@ final class SimOperator extends OperatorScript {
         }
         command(
                 "replica " + replicaId + " to be added",
-                addition.apply(key.id(), isMistyped ? SimMachines.WRONG_ADDRESS : "host:" + replicaId),
+                addition.apply(key.id(), isMistyped ? SimTransport.WRONG_ADDRESS : "host:" + replicaId),
                 now -> now.replicaIdOf(key.id()) == replicaId);
         if (!isEarly) {
             then(start);
@@ -312,7 +312,7 @@ final class SimOperator extends OperatorScript {
             steps.add(new Step(
                     "a wrong address to be noticed", executor -> group.nowMicros() >= progressMicros + delayMicros));
             move(replicaId);
-            then(() -> group.reach(Mark.ADDRESS_CORRECTED));
+            then(() -> group.marks().reach(Mark.ADDRESS_CORRECTED));
         }
     }
 
@@ -349,7 +349,7 @@ final class SimOperator extends OperatorScript {
     /** Rotates a voter's key, while f others may be faulty. Returns whether a machine is free for the successor. */
     private boolean replace(int voter) {
         List<Integer> free =
-                freeIds().stream().filter(each -> !group.isByzantine(each)).toList();
+                freeIds().stream().filter(each -> !group.faultBudget().isByzantine(each)).toList();
         if (free.isEmpty() || (voter < first.n() && keepsFirst())) {
             return false;
         }
@@ -363,11 +363,11 @@ final class SimOperator extends OperatorScript {
                     addition.apply(lost, "host:" + replicaId),
                     now -> now.replicaIdOf(lost) == replicaId);
             remove(replicaId);
-            then(() -> group.reach(Mark.ROTATION_CANCELED));
+            then(() -> group.marks().reach(Mark.ROTATION_CANCELED));
         }
         join(replicaId, addition);
         steps.add(new Step("replica " + voter + " to hand over", executor -> newest().votes(replicaId)));
-        then(() -> group.reach(Mark.KEY_ROTATED));
+        then(() -> group.marks().reach(Mark.KEY_ROTATED));
         return true;
     }
 

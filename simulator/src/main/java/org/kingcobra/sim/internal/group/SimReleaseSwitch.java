@@ -94,14 +94,14 @@ final class SimReleaseSwitch extends OperatorScript {
     }
 
     private boolean isRunning(int replicaId) {
-        return !group.replica(replicaId).isCrashed() && !group.clock(replicaId).isPaused();
+        return !group.replica(replicaId).isCrashed() && !group.replica(replicaId).clock().isPaused();
     }
 
     /** On a folder without a log, the new release would begin as a new replica. */
     private boolean startTooEarly() {
         int replicaId = random.below(group.replicaCount());
         if (isRunning(replicaId)
-                && LogSalvage.lastRelease(group.disk(replicaId)).isPresent()) {
+                && LogSalvage.lastRelease(group.replica(replicaId).disk()).isPresent()) {
             kill(replicaId);
             start(replicaId, releases.next(), DiskOutcome.KILLED);
             releases.install(replicaId, releases.first());
@@ -144,7 +144,7 @@ final class SimReleaseSwitch extends OperatorScript {
     private boolean isComplete() {
         return absent < 0
                 && machines()
-                        .filter(replicaId -> !group.isByzantine(replicaId))
+                        .filter(replicaId -> !group.faultBudget().isByzantine(replicaId))
                         .allMatch(replicaId ->
                                 isRunning(replicaId) && group.replica(replicaId).release() == releases.next());
     }
@@ -160,8 +160,8 @@ final class SimReleaseSwitch extends OperatorScript {
             absent = -1;
         }
         hasGroupHalted |= machines().anyMatch(releases::hasHalted);
-        machines().filter(replicaId -> !group.clock(replicaId).isPaused()).forEach(this::attendTo);
-        Optional<BatchExecutor> newest = group.newestState(replicaId -> !group.isByzantine(replicaId));
+        machines().filter(replicaId -> !group.replica(replicaId).clock().isPaused()).forEach(this::attendTo);
+        Optional<BatchExecutor> newest = group.progress().newestState(replicaId -> !group.faultBudget().isByzantine(replicaId));
         while (!steps.isEmpty() && newest.filter(steps.element().attempt()).isPresent()) {
             steps.remove();
             progressMicros = group.nowMicros();
@@ -200,7 +200,7 @@ final class SimReleaseSwitch extends OperatorScript {
             startAfterHalt(replicaId);
         } else if (releases.wasRefused(replicaId)) { // The message names the release of the folder.
             replaceAtMicros.put(replicaId, waitedUntilMicros());
-            int writer = LogSalvage.lastRelease(group.disk(replicaId)).orElse(releases.installed(replicaId));
+            int writer = LogSalvage.lastRelease(group.replica(replicaId).disk()).orElse(releases.installed(replicaId));
             start(replicaId, writer, DiskOutcome.KILLED);
         } else if (stopped.get(replicaId) || group.nowMicros() >= healAtMicros) {
             start(replicaId, releases.installed(replicaId), random.pick(AFTER_CRASH));
@@ -209,7 +209,7 @@ final class SimReleaseSwitch extends OperatorScript {
 
     private void startAfterHalt(int replicaId) {
         boolean mayForget =
-                group.faultyReplicas() < group.identities().membership().size().f();
+                group.faultBudget().count(group.replicaCount()) < group.identities().membership().size().f();
         if (makesMistake()) {
             start(replicaId, releases.first(), DiskOutcome.KILLED);
         } else if (mayForget && makesMistake()) {
@@ -232,19 +232,19 @@ final class SimReleaseSwitch extends OperatorScript {
 
     private void kill(int replicaId) {
         stopped.set(replicaId);
-        group.crash(replicaId);
+        group.machines().crash(replicaId);
         signals.crashed(replicaId);
     }
 
     private void start(int replicaId, int release, DiskOutcome found) {
         stopped.clear(replicaId);
         releases.install(replicaId, release);
-        group.restart(replicaId, found);
+        group.machines().restart(replicaId, found);
     }
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Executed executed && !group.isByzantine(executed.replicaId())) {
+        if (event instanceof Executed executed && !group.faultBudget().isByzantine(executed.replicaId())) {
             releases.executed(executed.executor());
             if (executed.sequence() - 1 == releases.switchedAt()) {
                 onMigrated(executed.replicaId());
@@ -254,12 +254,12 @@ final class SimReleaseSwitch extends OperatorScript {
 
     private void onMigrated(int replicaId) {
         if (!hasMigrated) {
-            group.reach(releases.first() == Release.FIRST ? Mark.RELEASE_SWITCHED_FROM_FIRST : Mark.RELEASE_SWITCHED);
+            group.marks().reach(releases.first() == Release.FIRST ? Mark.RELEASE_SWITCHED_FROM_FIRST : Mark.RELEASE_SWITCHED);
         }
         hasMigrated = true;
         if (!steps.isEmpty() && makesMistake()) {
             boolean crashesAll = random.below(2) == 0;
-            group.reach(Mark.CRASHED_IN_MIGRATION);
+            group.marks().reach(Mark.CRASHED_IN_MIGRATION);
             group.after(
                     0,
                     () -> machines()

@@ -27,7 +27,6 @@ import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.ServiceProto;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.internal.model.ModelReleases;
@@ -113,7 +112,7 @@ final class SimReleases {
     }
 
     private List<ServiceProto> servicesOf(long release) {
-        BatchExecutor executor = group.newExecutor(group.session().mountsIn((int) release), group.executorOptions());
+        BatchExecutor executor = group.services().newExecutor(group.session().mountsIn((int) release), group.services().executorOptions());
         return CoreModel.parse(executor.announcement()).getAnnounce().getServicesList();
     }
 
@@ -123,8 +122,8 @@ final class SimReleases {
                 || !group.isReplica(one)
                 || !group.isReplica(other)
                 || group.replica(one).release() == group.replica(other).release()
-                || group.isByzantine(one)
-                || group.isByzantine(other);
+                || group.faultBudget().isByzantine(one)
+                || group.faultBudget().isByzantine(other);
     }
 
     /** On a replica that stops because it does not fit its group: returns whether it has reached the switch. */
@@ -136,10 +135,10 @@ final class SimReleases {
 
     /** The contents of a replica's log, as the release that has written it reads them. */
     RecoveryResult inspect(int replicaId) {
-        SimDisk disk = group.disk(replicaId);
+        SimDisk disk = group.replica(replicaId).disk();
         int writer = isSwitched ? LogSalvage.lastRelease(disk).orElse(first) : first;
         ByteString owner = group.replica(replicaId).logOwner();
-        return ReplicaLog.read(disk, new LogSettings(owner, 1, RunContext.SEGMENT_BYTES, RunContext.RING, writer))
+        return ReplicaLog.read(disk, new LogSettings(owner, 1, SimDisk.SEGMENT_BYTES, SimDisk.RING, writer))
                 .recovered();
     }
 
@@ -153,16 +152,16 @@ final class SimReleases {
         boolean opens =
                 ReleaseGate.refusal(disk, own, () -> isProven(replicaId, own)).isEmpty();
         if (!before.equals(filesOf(disk))) {
-            group.violate(RELEASE_SWITCH, replicaId, "the check of its folder has changed a file");
+            group.log().violate(RELEASE_SWITCH, replicaId, "the check of its folder has changed a file");
         }
         int writer = LogSalvage.lastRelease(disk).orElse(installed(replicaId));
         if (opens && (writer > own.release() || (writer < own.release() && switchedAt == Long.MAX_VALUE))) {
-            group.violate(
+            group.log().violate(
                     RELEASE_SWITCH, replicaId, "release " + own.release() + " opens a folder of release " + writer);
         } else if (!opens) {
-            group.reach(own.release() == first ? Mark.OLD_RELEASE_REFUSED : Mark.EARLY_RELEASE_REFUSED);
+            group.marks().reach(own.release() == first ? Mark.OLD_RELEASE_REFUSED : Mark.EARLY_RELEASE_REFUSED);
         }
-        if (disk == group.disk(replicaId)) { // A twin has another one.
+        if (disk == group.replica(replicaId).disk()) { // A twin has another one.
             halted.clear(replicaId);
             refused.set(replicaId, !opens);
         }
@@ -182,7 +181,7 @@ final class SimReleases {
             boolean isProven =
                     new SwitchProof(group.identities().membership(), new Peers(replicaId), own).isShownByAnyOf(peers);
             if (isProven) {
-                group.reach(Mark.SWITCH_PROVEN);
+                group.marks().reach(Mark.SWITCH_PROVEN);
             }
             return isProven;
         } catch (InterruptedException e) {
@@ -204,11 +203,11 @@ final class SimReleases {
             SimReplica donor = group.replica(peer);
             BackupResponse.Builder response = BackupResponse.newBuilder();
             if (!donor.isCrashed()
-                    && !group.clock(peer).isPaused()
+                    && !group.replica(peer).clock().isPaused()
                     && group.network().reaches(asker, peer)
                     && group.network().reaches(peer, asker)) {
                 ClientId key = group.identities().replica(asker).id();
-                group.guard(
+                group.machines().guard(
                         peer,
                         donor,
                         () -> response.mergeFrom(

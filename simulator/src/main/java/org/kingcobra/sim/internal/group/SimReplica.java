@@ -59,7 +59,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
 import org.kingcobra.sim.internal.event.SimEvent.Diverged;
@@ -104,6 +103,9 @@ final class SimReplica {
     private final BatchValidation validation;
 
     private final SimDisk disk;
+    private final EchoLog echoes;
+    private final RandomStream nonces;
+    private final ChainCheck chains;
     /** The rest of a step goes on after a crash, so a state machine stays open until the next start, or the end of the run. */
     private final MachineHost machines;
 
@@ -140,25 +142,49 @@ final class SimReplica {
     private long wakeAtMicros = Long.MAX_VALUE;
 
     /** @param disk where its log is */
-    SimReplica(SimGroup group, int replicaId, SimDisk disk) {
+    SimReplica(SimGroup group, int replicaId, SimClock clock, SimDisk disk) {
+        this(group, replicaId, clock, disk, new EchoLog(), group.random("replica " + replicaId));
+    }
+
+    private SimReplica(SimGroup group, int replicaId, SimClock clock, SimDisk disk, EchoLog echoes, RandomStream nonces) {
         this.disk = disk;
-        this.machines = group.newMachineHost(replicaId);
+        this.echoes = echoes;
+        this.nonces = nonces;
+        this.chains = new ChainCheck(group);
+        this.machines = group.services().newMachineHost(replicaId);
         this.firstChain = ConfigurationChain.of(group.identities().genesis());
         this.checksCodec = group.random("codec " + replicaId).below(4) == 0;
         this.outbox = this::sendUnchanged;
         this.group = group;
         this.replicaId = replicaId;
-        this.clock = group.clock(replicaId);
+        this.clock = clock;
         this.loop = new SimLoop(clock, group.random("inbox " + replicaId), new Turns());
         this.costs = new CostModel(loop::charge);
-        this.budgets = new SimBudgets(group, replicaId, this::offer);
+        this.budgets = new SimBudgets(group, replicaId, clock, this::offer);
         this.splits = new SplitWatch(group, replicaId);
         this.installs = group.random("installs " + replicaId);
         this.compilations = group.random("compilations " + replicaId);
-        this.clockReporter = new ClockReporter(group, replicaId);
+        this.clockReporter = new ClockReporter(group, replicaId, clock);
         this.replies = new SimReplyRouter(group, replicaId, clockReporter);
         this.validation = new BatchValidation(
                 group.identities().envelopes(), () -> node().executor().state());
+    }
+
+    /** A second replica with the same id, key and clock, and a disk of its own. */
+    SimReplica twin() {
+        return new SimReplica(group, replicaId, clock, group.machines().newDisk("twin disk " + replicaId), echoes, nonces);
+    }
+
+    SimClock clock() {
+        return clock;
+    }
+
+    SimDisk disk() {
+        return disk;
+    }
+
+    EchoLog echoes() {
+        return echoes;
     }
 
     /** From its next start, the replica knows these configurations and keeps a history. */
@@ -184,7 +210,7 @@ final class SimReplica {
                         .inHistory(group.identities().historyId()),
                 replicaId,
                 costs.metered(group.identities().replica(replicaId)));
-        List<Mount> mounts = group.mounts(replicaId);
+        List<Mount> mounts = group.services().mounts(replicaId);
         return new ReplicaConfig(
                 replica,
                 group.settings(),
@@ -196,10 +222,10 @@ final class SimReplica {
 
     private BatchExecutor newExecutor(List<Mount> mounts) {
         ExecutorOptions.Builder options = group.releases()
-                .actAs(release, group.executorOptions())
+                .actAs(release, group.services().executorOptions())
                 .compilingCodecsAfter(usesToCompile())
                 .hostedBy(machines);
-        return group.newExecutor(mounts, options).observedBy(new Watchdog());
+        return group.services().newExecutor(mounts, options).observedBy(new Watchdog());
     }
 
     private int usesToCompile() {
@@ -215,7 +241,7 @@ final class SimReplica {
         public void entered(Optional<Breaker> run, Supplier<String> description) {
             running = run.filter(any -> node.isPresent()); // The rest of a step goes on after a crash.
             if (running.isPresent()) {
-                hasRunSlowHandler |= group.runaways().enter(replicaId, node(), running.get());
+                hasRunSlowHandler |= group.machines().handlerFaults().enter(replicaId, node(), running.get());
             }
         }
 
@@ -235,9 +261,9 @@ final class SimReplica {
                 && message instanceof SimMessage.Ordering ordering
                 && !ordering.read(ordering.bytes()).equals(Optional.of(ordering))) {
             String kind = ordering.message().getClass().getSimpleName();
-            group.violate(VOTES_ARE_KEPT, replicaId, "replica " + to + " cannot read what it sends: " + kind);
+            group.log().violate(VOTES_ARE_KEPT, replicaId, "replica " + to + " cannot read what it sends: " + kind);
         }
-        group.send(replicaId, to, message);
+        group.transport().send(replicaId, to, message);
     }
 
     void speakThrough(Outbox other) {
@@ -277,13 +303,13 @@ final class SimReplica {
         }
         release = group.releases().installed(replicaId);
         costs = new CostModel(loop::charge);
-        budgets = new SimBudgets(group, replicaId, this::offer);
+        budgets = new SimBudgets(group, replicaId, clock, this::offer);
         catchUp = new CatchUpCheck(group.settings().leaderTimeoutMicros(), clock.nowMicros());
         ReplicaConfig config = config();
         LogSettings log = new LogSettings(
-                logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, RunContext.RING, release);
+                logOwner(), nonces.nextLong(), SimDisk.SEGMENT_BYTES, SimDisk.RING, release);
         Digest nonce =
-                Digest.hasher().add(replicaId).add(group.randomLong(replicaId)).digest();
+                Digest.hasher().add(replicaId).add(nonces.nextLong()).digest();
         Durability durability = group.deployment().durability();
         Optional<Boot> start = distrust.isPresent()
                 ? Boot.amnesiac(disk, log, durability, config, new Boot.Amnesia(nonce, distrust.get()))
@@ -292,7 +318,7 @@ final class SimReplica {
             runs++;
             latestIncarnation = start.get().incarnation().nonce();
             wakeAtMicros = Long.MAX_VALUE;
-            group.publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
+            group.log().publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
             long highestLogged = start.get().highestSequence();
             splits = new SplitWatch(group, replicaId);
             Io io = new Io();
@@ -311,7 +337,7 @@ final class SimReplica {
                     .filter(other -> other != replicaId) // A new process has new links.
                     .filter(other -> group.releases().link(replicaId, other))
                     .forEach(other -> group.replica(other).handle((peer, now) -> peer.linked(replicaId, now)));
-            group.clients().forEach(client -> client.linked(replicaId));
+            group.clients().all().forEach(client -> client.linked(replicaId));
         }
     }
 
@@ -452,15 +478,15 @@ final class SimReplica {
                     splits.received(from, ordering.message(), order.membership().voters()));
             budgets.deliver(from, ordering, receiver);
             if (ordering.message() instanceof Message.Echo echo) {
-                group.echoes(replicaId).received(from, receiver.awakeMicros() - echo.sentMicros());
-                group.echoes(replicaId).reported(from, echo.syncMicros());
+                echoes.received(from, receiver.awakeMicros() - echo.sentMicros());
+                echoes.reported(from, echo.syncMicros());
             }
         } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
             budgets.deliver(from, transfer, node());
         } else if (message instanceof SimMessage.Request request
                 && !replies.router().onRequest(request.bytes())) {
 
-            group.publish(new RequestArrived(group.nowMicros(), replicaId, request.bytes()));
+            group.log().publish(new RequestArrived(group.nowMicros(), replicaId, request.bytes()));
             Admission admission = node().submit(request.bytes(), clock.nowMicros());
             validation
                     .asSpent(request.bytes(), admission)
@@ -492,7 +518,7 @@ final class SimReplica {
 
         @Override
         public void guard(Runnable step) {
-            group.guard(replicaId, SimReplica.this, step);
+            group.machines().guard(replicaId, SimReplica.this, step);
         }
     }
 
@@ -549,7 +575,7 @@ final class SimReplica {
     /** Submits one of the replica's own commands to it, like a client's. */
     private void submitOwn(ByteString envelope) {
         handle((running, now) -> {
-            group.publish(new RequestArrived(group.nowMicros(), replicaId, envelope));
+            group.log().publish(new RequestArrived(group.nowMicros(), replicaId, envelope));
             running.submit(envelope, now);
         });
     }
@@ -561,9 +587,9 @@ final class SimReplica {
     void answersRead(ReadResponse answer) {
         ReadMark mark = answer.mark();
         costs.read(answer.result().isPresent() ? node().executor().state().readSteps() : 0);
-        if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
+        if (!group.faultBudget().isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
             String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
-            group.violate(LINEARIZABILITY, replicaId, "it answers a read with " + mark + ", but " + fault);
+            group.log().violate(LINEARIZABILITY, replicaId, "it answers a read with " + mark + ", but " + fault);
         }
     }
 
@@ -572,7 +598,7 @@ final class SimReplica {
         if (isUsageDue && syncsInInbox == 0) {
             isUsageDue = false;
             node.ifPresent(
-                    running -> group.publish(new UsageSampled(group.nowMicros(), replicaId, running.holdings())));
+                    running -> group.log().publish(new UsageSampled(group.nowMicros(), replicaId, running.holdings())));
         }
     }
 
@@ -589,7 +615,7 @@ final class SimReplica {
 
         private void publishIfAlive(SimEvent event) {
             if (isAlive()) {
-                group.publish(event);
+                group.log().publish(event);
             }
         }
 
@@ -601,7 +627,7 @@ final class SimReplica {
                     long tookMicros = group.nowMicros() - begunMicros;
                     hasSynced = true;
                     if (disk.showsBytesOfAFailedSync()) {
-                        group.violate(VOTES_ARE_KEPT, replicaId, "it takes the bytes of a failed sync for durable");
+                        group.log().violate(VOTES_ARE_KEPT, replicaId, "it takes the bytes of a failed sync for durable");
                     }
                     if (isAlive()) {
                         syncsInInbox++;
@@ -619,7 +645,7 @@ final class SimReplica {
         public void send(int to, Message message) {
             if (isAlive()) {
                 if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
-                    group.violate(VOTES_ARE_KEPT, replicaId, "it votes before its first sync");
+                    group.log().violate(VOTES_ARE_KEPT, replicaId, "it votes before its first sync");
                 }
                 if (message instanceof Message.VoteMessage cast
                         && cast.vote().kind() == SignedKind.ACCEPT
@@ -645,8 +671,8 @@ final class SimReplica {
 
         @Override
         public void send(int to, TransferMessage message) {
-            // RunawayHandlers makes the claims of a Byzantine replica.
-            if (isAlive() && !(message instanceof TransferMessage.BatchFinished && group.isByzantine(replicaId))) {
+            // A script makes the claims of a Byzantine replica.
+            if (isAlive() && !(message instanceof TransferMessage.BatchFinished && group.faultBudget().isByzantine(replicaId))) {
                 budgets.sent(to, message);
                 outbox.send(to, new SimMessage.Transfer(message));
             }
@@ -656,13 +682,13 @@ final class SimReplica {
         public void executed(DecidedBatch batch, BatchOutcome execution) {
             if (isAlive()) {
                 BatchExecutor executor = node().executor();
-                group.machines().verify(replicaId, executor.state().configurations());
+                chains.verify(replicaId, executor.state().configurations());
                 group.identities().learn(executor.state().newestMembership());
                 catchUp.progressed(clock.nowMicros());
                 budgets.executed(batch);
                 splits.detector().onExecuted(execution.sequence(), execution.chainHead());
                 costs.executed(batch.envelopes(), execution);
-                group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, executor));
+                group.log().publish(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, executor));
                 replies.answer(batch, execution);
             }
         }
@@ -709,11 +735,11 @@ final class SimReplica {
 
         @Override
         public void lacksBatch(long sequence) {
-            order().filter(order -> isAlive() && !group.isByzantine(replicaId))
+            order().filter(order -> isAlive() && !group.faultBudget().isByzantine(replicaId))
                     .flatMap(order -> catchUp.objection(
-                            sequence, order.membership(), peer -> !group.isByzantine(peer), clock.nowMicros()))
+                            sequence, order.membership(), peer -> !group.faultBudget().isByzantine(peer), clock.nowMicros()))
                     .ifPresent(why ->
-                            group.violate(new Violation(ONE_SNAPSHOT, group.nowMicros(), replicaId, sequence, why)));
+                            group.log().violate(new Violation(ONE_SNAPSHOT, group.nowMicros(), replicaId, sequence, why)));
         }
 
         @Override
@@ -721,14 +747,14 @@ final class SimReplica {
             if (isAlive()) {
                 AtomicLong pages = new AtomicLong();
                 state.forEachStoredPage(page -> pages.incrementAndGet());
-                long slowMicros = !group.hasSlowInstalls() || installs.below(SLOW_INSTALLS) > 0
+                long slowMicros = !group.machines().hasSlowInstalls() || installs.below(SLOW_INSTALLS) > 0
                         ? 0
                         : installs.below(Ints.saturatedCast(
                                 SLOW_INSTALLS * group.settings().leaderTimeoutMicros()));
                 splits.detector().onStateReplaced();
                 costs.installed(pages.get(), slowMicros);
                 catchUp.progressed(clock.nowMicros());
-                group.publish(new Restored(group.nowMicros(), replicaId, state.sequence(), state.chainHead()));
+                group.log().publish(new Restored(group.nowMicros(), replicaId, state.sequence(), state.chainHead()));
             }
         }
 
@@ -764,9 +790,9 @@ final class SimReplica {
         public void rejoin(ByteString command, long operation) {
             ByteString envelope = group.identities().sign(replicaId, operation, command);
             if (isAlive()) {
-                group.broadcast(replicaId, new SimMessage.Request(envelope));
+                group.transport().broadcast(replicaId, new SimMessage.Request(envelope));
                 if (group.deployment().reconfigures()
-                        || group.isUpgraded()
+                        || group.workload().isUpgraded()
                         || group.releases().isSwitched()
                         || takesPart()) {
                     submitOwn(envelope);
@@ -777,10 +803,10 @@ final class SimReplica {
         @Override
         public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
             if (isAlive()) {
-                group.machines().verifyLearned(replicaId, chain);
+                chains.verifyLearned(replicaId, chain);
                 budgets.configured(peers.values());
                 splits.configured(peers);
-                group.machines().configured(replicaId, peers);
+                group.transport().configured(replicaId, peers);
             }
         }
 
@@ -790,7 +816,7 @@ final class SimReplica {
                 if (isAlive()) {
                     Optional<ReplicaNode> reached = group.replica(peer)
                             .node
-                            .filter(_ -> group.machines().arrives(replicaId, peer, member));
+                            .filter(_ -> group.transport().arrives(replicaId, peer, member));
                     reached.ifPresent(other -> other.reachedBy(
                             replicaId, group.identities().replica(replicaId).id(), member.address()));
                     node().addresses()
@@ -823,7 +849,7 @@ final class SimReplica {
         @Override
         public Verdict judge(Batch batch, long sequence) {
             Verdict verdict = rules.judge(batch, sequence);
-            group.publish(new Judged(group.nowMicros(), replicaId, sequence, batch.digest(), verdict));
+            group.log().publish(new Judged(group.nowMicros(), replicaId, sequence, batch.digest(), verdict));
             return verdict;
         }
 

@@ -51,31 +51,31 @@ final class SimReplyRouter implements ReplyRouter.Out {
 
     @Override
     public void answer(BatchOutcome.Answer answer, Supplier<SignedReply> reply) {
-        audience(answer).ifPresent(client -> group.send(replicaId, client, new SimMessage.Answer(reply.get())));
+        audience(answer).ifPresent(client -> group.transport().send(replicaId, client, new SimMessage.Answer(reply.get())));
     }
 
     /** The node of the client that a leaf answers; empty for an event, or for a key that no simulated client has. */
     private Optional<Integer> audience(BatchOutcome.Answer leaf) {
-        return leaf.client().map(ClientInstance::client).flatMap(group::nodeOf);
+        return leaf.client().map(ClientInstance::client).flatMap(group.clients()::nodeOf);
     }
 
     @Override
     public void hint(ClientInstance client, LeaderHint hint) {
-        group.nodeOf(client.client()).ifPresent(node -> group.send(replicaId, node, new SimMessage.Hint(hint)));
+        group.clients().nodeOf(client.client()).ifPresent(node -> group.transport().send(replicaId, node, new SimMessage.Hint(hint)));
     }
 
     @Override
     public void hintAtEvents(String topic, long sequence) {
         SimMessage hint = new SimMessage.EventHint(new ReplicaNotice.EventHint(topic, sequence));
-        group.clients().stream()
+        group.clients().all().stream()
                 .filter(client -> client.listensTo(topic))
-                .forEach(client -> group.send(replicaId, client.node(), hint));
+                .forEach(client -> group.transport().send(replicaId, client.node(), hint));
     }
 
     /** Tells a client that the envelope which it has repeated is spent. */
     void spent(int client, SpentEnvelope envelope) {
         if (!group.isReplica(client)) {
-            group.send(replicaId, client, new SimMessage.Spent(new ReplicaNotice.Spent(envelope)));
+            group.transport().send(replicaId, client, new SimMessage.Spent(new ReplicaNotice.Spent(envelope)));
         }
     }
 
@@ -83,12 +83,12 @@ final class SimReplyRouter implements ReplyRouter.Out {
     void admitted(int from, SimMessage.Request request, Admission admission) {
         if (admission.outcome() == Admission.Outcome.BUSY && !group.isReplica(from)) {
             ReplicaNotice.Busy.of(request.bytes(), admission.reason())
-                    .ifPresent(busy -> group.send(replicaId, from, new SimMessage.Refusal(busy)));
+                    .ifPresent(busy -> group.transport().send(replicaId, from, new SimMessage.Refusal(busy)));
         }
         for (ByteString dropped : admission.displaced()) {
             ReplicaNotice.Busy.of(dropped, Admission.DISPLACED)
-                    .ifPresent(busy -> group.nodeOf(busy.client().client())
-                            .ifPresent(node -> group.send(replicaId, node, new SimMessage.Refusal(busy))));
+                    .ifPresent(busy -> group.clients().nodeOf(busy.client().client())
+                            .ifPresent(node -> group.transport().send(replicaId, node, new SimMessage.Refusal(busy))));
         }
     }
 
@@ -99,7 +99,7 @@ final class SimReplyRouter implements ReplyRouter.Out {
         return new PendingReads.ReadRequest(id, read.minimum(), read.operation(), answer -> {
             if (!group.replica(replicaId).isCrashed()) {
                 group.replica(replicaId).answersRead(answer);
-                group.send(replicaId, from, new SimMessage.ReadAnswer(read.number(), answer));
+                group.transport().send(replicaId, from, new SimMessage.ReadAnswer(read.number(), answer));
             }
         });
     }

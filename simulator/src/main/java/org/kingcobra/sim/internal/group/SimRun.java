@@ -80,17 +80,17 @@ public final class SimRun {
                 scenario.seed(),
                 new SimGroup.Shape(
                         scenario.replicas(), workload, size, pace, scenario.settings(), scenario.deployment()));
-        group.slowDownInstalls();
-        group.takeMountsFrom(test.copies());
-        FaultFreePeriod calm = FaultFreeRuns.period(scenario, workload, group.connections()::transitMicrosMax);
+        group.machines().slowDownInstalls();
+        group.services().takeMountsFrom(test.copies());
+        FaultFreePeriod calm = FaultFreeRuns.period(scenario, workload, group.transport().connections()::transitMicrosMax);
         this.checks = new RunChecks(group, calm, test);
         if (!scenario.deployment().geography().isNone()) {
-            group.observe(new TrafficBound(
-                    scenario.replicas(), scenario.settings().window(), calm.untilMicros(), group::violate));
+            group.log().observe(new TrafficBound(
+                    scenario.replicas(), scenario.settings().window(), calm.untilMicros(), group.log()::violate));
         }
-        SlowDiskRuns.check(scenario, group).ifPresent(group::observe);
-        StarvationRuns.check(scenario, group).ifPresent(group::observe);
-        OutageRuns.check(scenario, group).ifPresent(group::observe);
+        SlowDiskRuns.check(scenario, group).ifPresent(group.log()::observe);
+        StarvationRuns.check(scenario, group).ifPresent(group.log()::observe);
+        OutageRuns.check(scenario, group).ifPresent(group.log()::observe);
         this.injector = new FaultInjector(group, scenario.beyondBudget());
     }
 
@@ -109,10 +109,10 @@ public final class SimRun {
     }
 
     private SimReport runToEnd(Observer observer) {
-        group.observe(checks);
-        group.observe(new CoverageMarkObserver(group));
-        group.observe(observer);
-        group.observe(event -> {
+        group.log().observe(checks);
+        group.log().observe(new CoverageMarkObserver(group));
+        group.log().observe(observer);
+        group.log().observe(event -> {
             if (event instanceof Answered answered) {
                 answeredOperations += answered.replies().size();
             }
@@ -120,48 +120,48 @@ public final class SimRun {
         injector.schedule(scenario.plan().faults());
         SimOperator operator = new SimOperator(group);
         if (scenario.deployment().spareReplicas() > 0) {
-            group.observe(operator);
+            group.log().observe(operator);
             operator.start(scenario.healAtMicros());
-        } else if (group.workload().hasCustomers() && !group.clients().isEmpty()) {
+        } else if (group.workload().hasCustomers() && !group.clients().all().isEmpty()) {
             operator.startPermitting();
         }
         List<OperatorScript> scripts = new ArrayList<>(List.of(operator));
-        Optional<SimUpgrade> upgrade = group.isUpgraded() ? Optional.of(new SimUpgrade(group)) : Optional.empty();
+        Optional<SimUpgrade> upgrade = group.workload().isUpgraded() ? Optional.of(new SimUpgrade(group)) : Optional.empty();
         upgrade.ifPresent(script -> {
-            group.observe(script);
+            group.log().observe(script);
             script.start(scenario.healAtMicros());
             scripts.add(0, script);
         });
         if (group.releases().isSwitched() && !scenario.deployment().forgets()) {
             SimReleaseSwitch script = new SimReleaseSwitch(group, scenario.healAtMicros());
-            group.observe(script);
+            group.log().observe(script);
             script.start();
             scripts.add(0, script);
         }
-        group.runaways().start(operator::holder);
+        new RunawayHandlers(group).start(operator::holder);
         group.start();
         group.settle(scenario.healAtMicros());
         injector.heal();
-        group.sendFinalRequest();
+        group.clients().sendFinalRequest();
         long deadline = 0;
         while (deadline < deadlineMicros()) {
             deadline = deadlineMicros();
             group.runOn(deadline);
         }
         for (OperatorScript script : scripts) {
-            if (group.isDone() && script.awaited().isPresent()) {
+            if (group.clients().areDone() && script.awaited().isPresent()) {
                 deadline = finish(script);
             }
         }
         converge(deadline);
-        if (group.isDone() && !hasConverged()) {
-            group.violate(LIVENESS, Violation.NOWHERE, standing());
+        if (group.clients().areDone() && !hasConverged()) {
+            group.log().violate(LIVENESS, Violation.NOWHERE, standing());
         }
         checks.end();
         upgrade.ifPresent(SimUpgrade::end);
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
             if (group.replica(replicaId).hasRejoined()) {
-                group.reach(Mark.MEMBERSHIP_CHANGED);
+                group.marks().reach(Mark.MEMBERSHIP_CHANGED);
             }
         }
         return report();
@@ -223,9 +223,9 @@ public final class SimRun {
         }
         operator.awaited()
                 .ifPresent(what ->
-                        group.violate(LIVENESS, Violation.NOWHERE, "the authority waits for " + what + ": " + group));
+                        group.log().violate(LIVENESS, Violation.NOWHERE, "the authority waits for " + what + ": " + group));
         long deadline = group.nowMicros() + boundMicros;
-        group.sendFinalRequest();
+        group.clients().sendFinalRequest();
         group.runOn(deadline);
         return deadline;
     }
@@ -233,14 +233,14 @@ public final class SimRun {
     /** The ids of the replicas that must converge. Byzantine and removed replicas need not. */
     private List<Integer> mustConverge() {
         return group.identities().membership().chain().newest().members().keySet().stream()
-                .filter(replicaId -> !group.isByzantine(replicaId))
+                .filter(replicaId -> !group.faultBudget().isByzantine(replicaId))
                 .toList();
     }
 
     /** A Byzantine client may go on sending meanwhile, and so give an honest one new work. */
     private void converge(long deadline) {
-        boolean wasDone = group.isDone();
-        while (wasDone && !(group.isDone() && hasConverged()) && group.nowMicros() < deadline) {
+        boolean wasDone = group.clients().areDone();
+        while (wasDone && !(group.clients().areDone() && hasConverged()) && group.nowMicros() < deadline) {
             group.settle(Math.min(deadline, group.nowMicros() + CONVERGED_EVERY_MICROS));
         }
     }
@@ -262,7 +262,7 @@ public final class SimRun {
         return replicas.stream()
                 .allMatch(replica -> (replica.takesPart() || replica.isStandingBy())
                         && replica.hasAllPages()
-                        && replica.executed() >= group.highestExecuted()
+                        && replica.executed() >= group.progress().highestExecuted()
                         && replica.chainHead().equals(replicas.get(0).chainHead()));
     }
 
@@ -272,16 +272,16 @@ public final class SimRun {
         marks.reach(Mark.MESSAGE_DUPLICATED, group.network().duplicated());
         marks.reach(Mark.MESSAGE_CORRUPTED, group.network().corrupted());
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-            marks.reach(Mark.DISK_FAILED, group.disk(replicaId).failures());
+            marks.reach(Mark.DISK_FAILED, group.replica(replicaId).disk().failures());
             marks.reach(
                     Mark.DISK_SLOW,
-                    group.disk(replicaId).delays() + group.disk(replicaId).stalls());
-            marks.reach(Mark.DISK_FULL, group.disk(replicaId).refusals());
+                    group.replica(replicaId).disk().delays() + group.replica(replicaId).disk().stalls());
+            marks.reach(Mark.DISK_FULL, group.replica(replicaId).disk().refusals());
         }
         return new SimReport(
                 scenario,
-                group.violations(),
-                group.traceHash(),
+                group.log().violations(),
+                group.log().traceHash(),
                 marks,
                 injector.counts(),
                 injector.behaviors(),

@@ -52,7 +52,7 @@ final class SimUpgrade extends OperatorScript {
         super(group);
         this.random = group.random("upgrade");
         this.signals = new RuntimeSignals(group);
-        this.first = group.newExecutor(group.session().earlierMounts(), group.executorOptions())
+        this.first = group.services().newExecutor(group.session().earlierMounts(), group.services().executorOptions())
                 .state()
                 .services();
     }
@@ -93,24 +93,24 @@ final class SimUpgrade extends OperatorScript {
     private boolean tryInstall(int replicaId, boolean isNew) {
         int f = group.identities().genesis().size().f();
         boolean runs = !group.replica(replicaId).isCrashed();
-        if (group.machines().isUpgraded(replicaId) == isNew) {
+        if (group.services().isUpgraded(replicaId) == isNew) {
             return true;
-        } else if (runs && group.deployment().forgets() && !group.isFaulty(replicaId) && group.faultyReplicas() >= f) {
+        } else if (runs && group.deployment().forgets() && !group.faultBudget().isFaulty(replicaId) && group.faultBudget().count(group.replicaCount()) >= f) {
             return group.nowMicros() >= healAtMicros && ++pollsWithoutBudget > POLLS_WITHOUT_BUDGET_MAX;
         }
-        group.machines().setUpgraded(replicaId, isNew);
+        group.services().setUpgraded(replicaId, isNew);
         everUpgraded.set(replicaId);
         if (!isNew) {
-            group.reach(Mark.RELEASE_ROLLED_BACK);
+            group.marks().reach(Mark.RELEASE_ROLLED_BACK);
         }
         if (runs) {
-            group.crash(replicaId);
+            group.machines().crash(replicaId);
             signals.crashed(replicaId);
         }
         if (runs || stopped.get(replicaId)) {
             group.after(
                     random.exponential(1 + healAtMicros / 100),
-                    () -> group.restart(replicaId, DiskOutcome.SYNCED_PREFIX));
+                    () -> group.machines().restart(replicaId, DiskOutcome.SYNCED_PREFIX));
         }
         return true;
     }
@@ -125,15 +125,15 @@ final class SimUpgrade extends OperatorScript {
     private boolean isHeldUp() {
         return IntStream.range(0, group.replicaCount())
                 .anyMatch(replicaId ->
-                        group.isByzantine(replicaId) || !group.machines().isUpgraded(replicaId));
+                        group.faultBudget().isByzantine(replicaId) || !group.services().isUpgraded(replicaId));
     }
 
     /** Orders every switch, unless a correct replica would stop and lose its votes. Returns whether it did. */
     private boolean order(BatchExecutor executor) {
         if (group.deployment().forgets()
                 && IntStream.range(0, group.replicaCount())
-                        .anyMatch(replicaId -> !group.isByzantine(replicaId)
-                                && !group.machines().isUpgraded(replicaId))) {
+                        .anyMatch(replicaId -> !group.faultBudget().isByzantine(replicaId)
+                                && !group.services().isUpgraded(replicaId))) {
             return false;
         }
         hasOrdered = true;
@@ -160,7 +160,7 @@ final class SimUpgrade extends OperatorScript {
     }
 
     private void poll() {
-        group.newestState(replicaId -> !group.isByzantine(replicaId)).ifPresent(this::proceed);
+        group.progress().newestState(replicaId -> !group.faultBudget().isByzantine(replicaId)).ifPresent(this::proceed);
         if (!steps.isEmpty()) {
             pollLater();
         }
@@ -169,7 +169,7 @@ final class SimUpgrade extends OperatorScript {
     private void proceed(BatchExecutor executor) {
         if (group.nowMicros() < healAtMicros) {
             IntStream.range(0, group.replicaCount())
-                    .filter(group::isByzantine)
+                    .filter(group.faultBudget()::isByzantine)
                     .forEach(replicaId -> announceFalsely(replicaId, executor.state()));
         }
         if (steps.element().attempt().test(executor)) {
@@ -190,8 +190,8 @@ final class SimUpgrade extends OperatorScript {
         Identity key = group.identities().replica(replicaId);
         long number = state.firstFreeOperation(key.id());
         ByteString announcement =
-                group.newExecutor(claimed, group.executorOptions()).announcement();
-        group.broadcast(replicaId, new SimMessage.Request(group.identities().sign(replicaId, number, announcement)));
+                group.services().newExecutor(claimed, group.services().executorOptions()).announcement();
+        group.transport().broadcast(replicaId, new SimMessage.Request(group.identities().sign(replicaId, number, announcement)));
     }
 
     @Override
@@ -200,13 +200,13 @@ final class SimUpgrade extends OperatorScript {
             onExecuted(executed);
         } else if (event instanceof VersionMissing missing) {
             stopped.set(missing.replicaId());
-            group.reach(Mark.STOPPED_WITHOUT_VERSION);
+            group.marks().reach(Mark.STOPPED_WITHOUT_VERSION);
         }
     }
 
     private void onExecuted(Executed event) {
         int replicaId = event.replicaId();
-        if (group.isByzantine(replicaId)) {
+        if (group.faultBudget().isByzantine(replicaId)) {
             return;
         }
         BatchExecutor executor = group.replica(replicaId).executor().orElseThrow();
@@ -221,14 +221,14 @@ final class SimUpgrade extends OperatorScript {
 
     private void judge(int replicaId, long sequence, Configuration configuration, ServiceStatus service) {
         long able = configuration.voters().stream()
-                .filter(voter -> everUpgraded.get(voter) || group.isByzantine(voter))
+                .filter(voter -> everUpgraded.get(voter) || group.faultBudget().isByzantine(voter))
                 .count();
         int needed = hasOrdered
                 ? configuration.size().quorum()
                 : configuration.size().n();
-        group.reach(able < configuration.size().n() ? Mark.VERSION_ORDERED : Mark.VERSION_SWITCHED);
+        group.marks().reach(able < configuration.size().n() ? Mark.VERSION_ORDERED : Mark.VERSION_SWITCHED);
         if (able < needed) {
-            group.violate(new Violation(
+            group.log().violate(new Violation(
                     VERSION_SWITCH,
                     group.nowMicros(),
                     replicaId,
@@ -241,8 +241,8 @@ final class SimUpgrade extends OperatorScript {
     /** To be called when the run is over. */
     void end() {
         stopped.stream()
-                .filter(replicaId -> !hasSwitched && !group.isByzantine(replicaId))
-                .forEach(replicaId -> group.violate(
+                .filter(replicaId -> !hasSwitched && !group.faultBudget().isByzantine(replicaId))
+                .forEach(replicaId -> group.log().violate(
                         VERSION_SWITCH, replicaId, "it has stopped for a version that never came into force"));
     }
 }

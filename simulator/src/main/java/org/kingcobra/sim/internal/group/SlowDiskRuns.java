@@ -98,7 +98,7 @@ public final class SlowDiskRuns {
             if (event instanceof SimEvent.Executed executed
                     && executed.replicaId() != slow
                     && group.nowMicros() < untilMicros) {
-                if (group.disk(slow).stalls() >= NOTICE_STALLS) {
+                if (group.replica(slow).disk().stalls() >= NOTICE_STALLS) {
                     noticedMicros = Math.min(noticedMicros, group.nowMicros() + NOTICE_MICROS);
                 }
                 if (isPromised) {
@@ -141,7 +141,7 @@ public final class SlowDiskRuns {
 
         private void require(boolean holds, String otherwise) {
             if (!holds) {
-                group.violate(SLOW_DISK, slow, "replica " + slow + " alone has a slow disk, but " + otherwise);
+                group.log().violate(SLOW_DISK, slow, "replica " + slow + " alone has a slow disk, but " + otherwise);
             }
         }
     }

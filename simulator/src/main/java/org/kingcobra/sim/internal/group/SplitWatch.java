@@ -60,13 +60,13 @@ final class SplitWatch {
                 return;
             }
         }
-        if (group.isByzantine(from) || group.network().hasDamaged(from, replicaId)) {
+        if (group.faultBudget().isByzantine(from) || group.network().hasDamaged(from, replicaId)) {
             unreliable.add(from);
         }
         GroupSize size = new GroupSize(voters.size());
         if (!hasReported && detector.check(voters, size) && unreliable.size() <= size.f()) {
             hasReported = true;
-            group.publish(new SplitReported(
+            group.log().publish(new SplitReported(
                     group.nowMicros(), replicaId, detector.lastHead().sequence()));
         }
     }

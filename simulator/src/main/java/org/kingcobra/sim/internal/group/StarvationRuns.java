@@ -119,7 +119,7 @@ public final class StarvationRuns {
                 dueMicros = Math.min(dueMicros, event.atMicros() + MARGIN_MICROS);
             } else if (event instanceof SimEvent.Sent sent
                     && sent.message() instanceof SimMessage.Ordering ordering
-                    && !group.isByzantine(sent.from())) {
+                    && !group.faultBudget().isByzantine(sent.from())) {
                 onSent(ordering.message());
             }
         }
@@ -131,14 +131,14 @@ public final class StarvationRuns {
         private void onSent(Message message) {
             if (message instanceof Message.VoteMessage
                     && group.nowMicros() > dueMicros
-                    && group.isByzantine(leader())) {
-                group.violate(LEADER_SHARE, leader(), "faulty replica " + leader() + " still leads" + afterMicros());
+                    && group.faultBudget().isByzantine(leader())) {
+                group.log().violate(LEADER_SHARE, leader(), "faulty replica " + leader() + " still leads" + afterMicros());
                 dueMicros = Long.MAX_VALUE;
             }
             while (message instanceof Message.StopData report
                     && report.data().vote().slot().regency() > regency) {
-                if (!group.isByzantine(leader()) && ledMicros() < TERM_MICROS) {
-                    group.violate(
+                if (!group.faultBudget().isByzantine(leader()) && ledMicros() < TERM_MICROS) {
+                    group.log().violate(
                             LEADER_SHARE, leader(), "correct replica " + leader() + " loses its turn" + afterMicros());
                 }
                 regency++;

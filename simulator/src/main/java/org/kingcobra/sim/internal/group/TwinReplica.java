@@ -19,7 +19,7 @@ final class TwinReplica implements SimNetwork.Tap<SimMessage> {
         this.partitionsOthers = partitionsOthers;
         this.group = group;
         this.scenario = scenario;
-        this.twins = List.of(group.replica(scenario.replicaId()), group.twin(scenario.replicaId()));
+        this.twins = List.of(group.replica(scenario.replicaId()), group.replica(scenario.replicaId()).twin());
     }
 
     /** Plays the scenario from now on. It partitions the correct replicas too. */
@@ -50,7 +50,7 @@ final class TwinReplica implements SimNetwork.Tap<SimMessage> {
             atMicros += next.micros();
         }
         group.after(atMicros, this::reunite);
-        group.after(0, () -> group.guard(scenario.replicaId(), twins.get(1), twins.get(1)::start));
+        group.after(0, () -> group.machines().guard(scenario.replicaId(), twins.get(1), twins.get(1)::start));
     }
 
     private void begin(Round next) {

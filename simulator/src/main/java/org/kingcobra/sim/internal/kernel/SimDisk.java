@@ -33,6 +33,12 @@ import org.kingcobra.sim.random.RandomStream;
  * {@link DiskOutcome} decides how much of the rest survives a crash.
  */
 public final class SimDisk implements Storage {
+    /** The size of a segment of a replica's log. It is small, so that a run has several. */
+    public static final int SEGMENT_BYTES = 1 << 14;
+
+    /** A replica's ring of votes: small, so that long runs overwrite it. */
+    public static final VoteRing.Capacity RING = new VoteRing.Capacity(4, 1 << 17, 1 << 13);
+
     private static final long SYNC_LEAST_MICROS = 50;
     private static final long SYNC_MEAN_MICROS = 100;
     private static final long SLOWER = 100;

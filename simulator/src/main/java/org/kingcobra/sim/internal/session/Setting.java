@@ -3,6 +3,10 @@ package org.kingcobra.sim.internal.session;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.ExecutorOptions;
+import org.kingcobra.bft.internal.request.Envelope.EnvelopeReader;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -36,5 +40,10 @@ public record Setting(
     /** A setting without clocks and signers. */
     public Setting(Genesis genesis, Size size, List<ClientId> clients, SignatureCheck signatures) {
         this(genesis, size, clients, List.of(), signatures, () -> 0, 0);
+    }
+
+    /** An executor for the batches of this run's group, in the state before the first one. */
+    public BatchExecutor newExecutor(EnvelopeReader envelopes, List<Mount> mounts, ExecutorOptions.Builder options) {
+        return new BatchExecutor(genesis, envelopes, mounts, options.verifyingWith(signatures).build());
     }
 }

@@ -184,7 +184,7 @@ class DiskBoundsTest {
         checkpoint();
         for (int segment = 100; segment < 110; segment++) {
             expectNothing();
-            for (int bytes = 0; bytes < RunContext.SEGMENT_BYTES; bytes += RECORD.size()) {
+            for (int bytes = 0; bytes < SimDisk.SEGMENT_BYTES; bytes += RECORD.size()) {
                 disk.append("log-" + segment, RECORD);
             }
             disk.retire("log-" + segment);

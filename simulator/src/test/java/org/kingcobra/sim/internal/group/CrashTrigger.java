@@ -139,7 +139,7 @@ public final class CrashTrigger implements Observer {
 
     private void fire() {
         hasFired = true;
-        group.crash(replicaId);
+        group.machines().crash(replicaId);
         consequence.run();
     }
 

@@ -86,8 +86,8 @@ final class DistantRun implements Workload, Session {
     /** Runs the load, and waits for its last answers. */
     DistantRun run() {
         group.network().setPolicy(new LinkPolicy(0, 0, 0, 0, 0));
-        group.observe(new TrafficBound(REPLICAS, SETTINGS.window(), Long.MAX_VALUE, group::violate));
-        group.observe(this::count);
+        group.log().observe(new TrafficBound(REPLICAS, SETTINGS.window(), Long.MAX_VALUE, group.log()::violate));
+        group.log().observe(this::count);
         group.run(untilMicros + TIMEOUT_MICROS);
         return this;
     }
@@ -111,7 +111,7 @@ final class DistantRun implements Workload, Session {
         } else if (event instanceof SimEvent.Sent sent) {
             replicaBytes.merge(TrafficBound.kind(sent.message()), sizes.wireBytes(sent.message()), Long::sum);
         } else if (event instanceof SimEvent.Failed failed) {
-            group.violate(new Violation(NO_LIBRARY_BUG, event.atMicros(), failed.replicaId(), 0, failed.error()));
+            group.log().violate(new Violation(NO_LIBRARY_BUG, event.atMicros(), failed.replicaId(), 0, failed.error()));
         }
     }
 
@@ -172,7 +172,7 @@ final class DistantRun implements Workload, Session {
                         amplification(),
                         clientBytes / payloadBytes());
         return group.deployment().geography() + ": writes " + spread(writeMicros) + " | " + load + " | failed "
-                + failures() + " deposed " + deposed() + " batches " + group.highestExecuted();
+                + failures() + " deposed " + deposed() + " batches " + group.progress().highestExecuted();
     }
 
     @Override

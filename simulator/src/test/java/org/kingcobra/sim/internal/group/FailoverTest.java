@@ -51,8 +51,8 @@ class FailoverTest {
             group = new SimGroup(seed, new SimGroup.Shape(replicas, load, ClientPace.of(0, settings), settings));
             hints = new RuntimeSignals(group);
             checks = new RunChecks(group);
-            group.observe(checks);
-            group.observe(this);
+            group.log().observe(checks);
+            group.log().observe(this);
         }
 
         @Override
@@ -84,7 +84,7 @@ class FailoverTest {
         }
 
         void kill(int replicaId) {
-            group.crash(replicaId);
+            group.machines().crash(replicaId);
             hints.closeLinksOf(replicaId);
         }
 
@@ -126,24 +126,24 @@ class FailoverTest {
     @Test
     void aSilentLeaderIsLeftLongBeforeTheLeaderTimeout() {
         OrderSettings slowPings = FAST.withPingTimeoutMicros(FAST.leaderTimeoutMicros());
-        assertTrue(pauseMillis("silent, ping timeout 1 s", 4, slowPings, run -> run.group.crash(0)) > 990);
-        assertTrue(pauseMillis("silent", 4, FAST, run -> run.group.crash(0)) < 130);
+        assertTrue(pauseMillis("silent, ping timeout 1 s", 4, slowPings, run -> run.group.machines().crash(0)) > 990);
+        assertTrue(pauseMillis("silent", 4, FAST, run -> run.group.machines().crash(0)) < 130);
     }
 
     @Test
     void aLeaderWithAFullDiskCountsAsSilent() {
-        assertTrue(pauseMillis("disk full", 4, FAST, run -> run.group.disk(0).setFull(true)) < 130);
+        assertTrue(pauseMillis("disk full", 4, FAST, run -> run.group.replica(0).disk().setFull(true)) < 130);
     }
 
     @Test
     void aDeadNextLeaderIsSkipped() {
         assertTrue(pauseMillis("two killed", 7, FAST, run -> List.of(1, 0).forEach(run::kill)) < 30);
-        assertTrue(pauseMillis("two silent", 7, FAST, run -> List.of(1, 0).forEach(run.group::crash)) < 250);
+        assertTrue(pauseMillis("two silent", 7, FAST, run -> List.of(1, 0).forEach(run.group.machines()::crash)) < 250);
     }
 
     @Test
     void aLeaderHandsOverBeforeItStops() {
-        assertTrue(pauseMillis("planned stop", 4, FAST, run -> run.hints.handOver(0, () -> run.group.crash(0))) < 20);
+        assertTrue(pauseMillis("planned stop", 4, FAST, run -> run.hints.handOver(0, () -> run.group.machines().crash(0))) < 20);
     }
 
     /**
@@ -154,8 +154,8 @@ class FailoverTest {
     @Tag("full")
     void aPerfectFailureDetectorWouldSaveThePingTimeoutAndNoMore() {
         Consumer<Run> stall = run -> {
-            run.group.clock(0).pause();
-            run.group.after(300_000, run.group.clock(0)::resume);
+            run.group.replica(0).clock().pause();
+            run.group.after(300_000, run.group.replica(0).clock()::resume);
         };
         long perfect = pauseMillis("stall, known at once", 4, FAST, stall.andThen(run -> run.hints.closeLinksOf(0)));
         assertTrue(pauseMillis("stall", 4, FAST, stall) - perfect < 115);
@@ -193,9 +193,9 @@ class FailoverTest {
     void faultyReplicasAloneCannotDeposeALeader() {
         Run run = new Run(1, 7, FAST, 20);
         for (int replicaId : List.of(5, 6)) {
-            run.group.setFaulty(replicaId);
+            run.group.faultBudget().setByzantine(replicaId);
             run.group.after(
-                    1, () -> run.group.broadcast(replicaId, new SimMessage.Ordering(new Message.Suspect(0, 9))));
+                    1, () -> run.group.transport().broadcast(replicaId, new SimMessage.Ordering(new Message.Suspect(0, 9))));
         }
         run.finish();
         assertEquals(0, run.regency());
@@ -250,7 +250,7 @@ class FailoverTest {
     void aWipedReplicaRejoinsWithoutAPause(int replicaId) {
         Run run = new Run(replicaId, 4, FAST, 400);
         run.group.after(FAULT_MICROS, () -> run.kill(replicaId));
-        run.group.after(3 * FAULT_MICROS, () -> run.group.restart(replicaId, DiskOutcome.LOST_DIRECTORY));
+        run.group.after(3 * FAULT_MICROS, () -> run.group.machines().restart(replicaId, DiskOutcome.LOST_DIRECTORY));
         run.finish();
         System.out.println("wiped " + replicaId + ": longest pause " + run.pauseMicros / 1_000 + " ms");
         assertTrue(run.group.replica(replicaId).hasRejoined(), run.group::toString);
@@ -264,10 +264,10 @@ class FailoverTest {
         Run run = new Run(1, 4, FAST, 200);
         run.group.network().setPolicy(new LinkPolicy(4_000, 100, 0, 0, 0));
         run.group.after(1, () -> run.kill(3));
-        run.group.after(600_000, () -> run.group.restart(3, DiskOutcome.SYNCED_PREFIX));
+        run.group.after(600_000, () -> run.group.machines().restart(3, DiskOutcome.SYNCED_PREFIX));
         run.finish();
 
         assertEquals(1, run.restores, run.group::toString);
-        assertTrue(run.group.replica(3).executed() >= run.group.highestExecuted() - FAST.window(), run.group::toString);
+        assertTrue(run.group.replica(3).executed() >= run.group.progress().highestExecuted() - FAST.window(), run.group::toString);
     }
 }

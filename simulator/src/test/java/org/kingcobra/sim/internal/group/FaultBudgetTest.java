@@ -21,27 +21,27 @@ class FaultBudgetTest {
     void aByzantineReplicaStaysFaulty() {
         faulty.setByzantine(1);
         member.put(1, SECOND);
-        assertTrue(faulty.contains(1) && faulty.isByzantine(1));
+        assertTrue(faulty.isFaulty(1) && faulty.isByzantine(1));
         assertEquals(1, faulty.count(4));
     }
 
     @Test
     void anAmnesiacCountsUntilAnotherIncarnationIsAMember() {
         faulty.forgets(1, FIRST);
-        assertTrue(faulty.contains(1));
+        assertTrue(faulty.isFaulty(1));
         member.put(1, FIRST); // it has not noticed
-        assertTrue(faulty.contains(1));
+        assertTrue(faulty.isFaulty(1));
         member.put(1, SECOND);
-        assertFalse(faulty.contains(1));
+        assertFalse(faulty.isFaulty(1));
         member.remove(1);
-        assertFalse(faulty.contains(1), "mended is mended");
+        assertFalse(faulty.isFaulty(1), "mended is mended");
     }
 
     @Test
     void aLaterIncarnationThatForgetsIsNoBetterThanTheFirst() {
         member.put(1, SECOND);
         faulty.forgets(1, SECOND);
-        assertTrue(faulty.contains(1));
+        assertTrue(faulty.isFaulty(1));
         assertFalse(faulty.isByzantine(1));
         member.put(1, THIRD);
         assertEquals(0, faulty.count(4));
@@ -54,7 +54,7 @@ class FaultBudgetTest {
         faulty.isDeceived(1);
         faulty.forgets(1, SECOND);
         member.put(1, FIRST);
-        assertTrue(faulty.contains(1));
+        assertTrue(faulty.isFaulty(1));
         assertFalse(faulty.isAccountable(1));
         member.put(1, THIRD);
         assertTrue(faulty.isAccountable(1));

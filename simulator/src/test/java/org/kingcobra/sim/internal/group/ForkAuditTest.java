@@ -32,7 +32,6 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.verify.ForkAudit;
 import org.kingcobra.bft.verify.OfflineVerifier;
-import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -175,7 +174,7 @@ class ForkAuditTest {
         ReplicaLog log = ReplicaLog.open(
                         disk,
                         new ReplicaLog.LogSettings(
-                                new LogOwner(group, replicaId, group).encode(), 1, RunContext.SEGMENT_BYTES))
+                                new LogOwner(group, replicaId, group).encode(), 1, SimDisk.SEGMENT_BYTES))
                 .log();
         log.beginIncarnation(ByteString.EMPTY, LogMode.DURABLE);
         ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), List.of()));

@@ -97,15 +97,15 @@ final class ForkSchedule {
                 .boxed()
                 .toList();
         for (int replicaId = 0; replicaId < replicas; replicaId++) {
-            add(new Node(replicaId, group.replica(replicaId), group.disk(replicaId), false));
+            add(new Node(replicaId, group.replica(replicaId), group.replica(replicaId).disk(), false));
             group.network().tap(replicaId, new ClientLinks(replicaId));
         }
         for (int replicaId : faulty) {
-            group.setFaulty(replicaId);
-            SimDisk disk = group.newDisk("second disk " + replicaId);
+            group.faultBudget().setByzantine(replicaId);
+            SimDisk disk = group.machines().newDisk("second disk " + replicaId);
             add(new Node(replicaId, new SimReplica(group, replicaId, disk), disk, true));
         }
-        group.observe(new Executions());
+        group.log().observe(new Executions());
     }
 
     int f() {
@@ -207,7 +207,7 @@ final class ForkSchedule {
             if (!faulty.contains(replicaId)) {
                 hasDiverged = true;
                 group.after(0, () -> {
-                    if (group.disk(replicaId).files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
+                    if (group.replica(replicaId).disk().files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
                         violations.add(new Violation(
                                 BOUNDED_RESOURCES,
                                 event.atMicros(),
@@ -225,15 +225,15 @@ final class ForkSchedule {
         group.start();
         nodes.stream()
                 .filter(node -> node.isSecond)
-                .forEach(node -> group.guard(node.replicaId, node.replica, node.replica::start));
+                .forEach(node -> group.machines().guard(node.replicaId, node.replica, node.replica::start));
         if (random.below(8) == 0) {
             int amnesiac = random.pick(honest);
-            group.crash(amnesiac);
-            group.restart(amnesiac, DiskOutcome.LOST_DIRECTORY);
+            group.machines().crash(amnesiac);
+            group.machines().restart(amnesiac, DiskOutcome.LOST_DIRECTORY);
             runUntil(() -> group.replica(amnesiac).hasRejoined());
         }
         long common = random.below(3) == 0 ? 0 : random.below(24);
-        runUntil(() -> group.highestExecuted() >= common);
+        runUntil(() -> group.progress().highestExecuted() >= common);
         isSplit = true;
         nodes.forEach(node -> node.side = node.isSecond ? 1 : 0);
         for (int rounds = random.below(4); rounds > 0; rounds--) {
@@ -262,8 +262,8 @@ final class ForkSchedule {
             int replicaId = random.pick(honest);
             DiskOutcome found = losesDisks ? DiskOutcome.LOST_DIRECTORY : random.pick(WHOLE_DISKS);
             group.after(random.exponential(5_000), () -> {
-                group.crash(replicaId);
-                group.after(random.exponential(20_000), () -> group.restart(replicaId, found));
+                group.machines().crash(replicaId);
+                group.after(random.exponential(20_000), () -> group.machines().restart(replicaId, found));
             });
         }
         if (random.below(8) == 0) {

@@ -46,7 +46,7 @@ class GrownGroupTest {
     /** Returns the highest executed sequence afterwards. */
     private long pass(int seconds) {
         group.settle(group.nowMicros() + seconds * SECOND_MICROS);
-        return group.highestExecuted();
+        return group.progress().highestExecuted();
     }
 
     private void add(int replicaId) {
@@ -57,7 +57,7 @@ class GrownGroupTest {
                                 replicaId, group.identities().replica(replicaId).id(), "host:" + replicaId)
                         .in(newest().number()));
         group.machines().switchOn(replicaId, DiskOutcome.SYNCED_PREFIX);
-        group.broadcast(
+        group.transport().broadcast(
                 REPLICAS,
                 new SimMessage.Request(new EnvelopeSigner(group.identities().groupId(), authority)
                         .sign(replicaId, replicaId, List.of(command))));
@@ -72,22 +72,22 @@ class GrownGroupTest {
         IntStream.range(4, REPLICAS).forEach(this::add);
         assertEquals(REPLICAS, newest().voters().size());
         List<Long> restoredConfigurations = new ArrayList<>();
-        group.observe(event -> {
+        group.log().observe(event -> {
             if (event instanceof Started started) {
                 restoredConfigurations.add(Membership.configurationOf(
                         started.incarnation().roster().membership()));
             }
         });
 
-        IntStream.range(0, REPLICAS).forEach(group::crash);
-        IntStream.range(0, 4).forEach(replicaId -> group.restart(replicaId, DiskOutcome.SYNCED_PREFIX));
+        IntStream.range(0, REPLICAS).forEach(group.machines()::crash);
+        IntStream.range(0, 4).forEach(replicaId -> group.machines().restart(replicaId, DiskOutcome.SYNCED_PREFIX));
 
         long replayed = pass(1);
         assertEquals(replayed, pass(10));
         assertEquals(
                 List.of(newest().number()),
                 restoredConfigurations.stream().distinct().toList());
-        group.restart(4, DiskOutcome.SYNCED_PREFIX);
+        group.machines().restart(4, DiskOutcome.SYNCED_PREFIX);
         assertTrue(pass(20) > replayed, "five replicas are a quorum");
     }
 }

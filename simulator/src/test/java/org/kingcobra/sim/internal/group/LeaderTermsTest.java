@@ -47,7 +47,7 @@ class LeaderTermsTest {
             NumberedOperations load = new NumberedOperations(4, clients, 10_000);
             group = new SimGroup(1, new SimGroup.Shape(4, load, ClientPace.of(0, settings), settings));
             group.network().setPolicy(new LinkPolicy(DELAY_MICROS, 0, 0, 0, 0));
-            group.observe(this);
+            group.log().observe(this);
         }
 
         @Override
@@ -101,7 +101,7 @@ class LeaderTermsTest {
         void assertFullTerms(long longestMicros) {
             for (int i = 0; i < termsMicros().size(); i++) {
                 assertTrue(
-                        group.isFaulty(leaders.get(i)) || termsMicros().get(i) >= TERM_MICROS, termsMicros()::toString);
+                        group.faultBudget().isFaulty(leaders.get(i)) || termsMicros().get(i) >= TERM_MICROS, termsMicros()::toString);
             }
             assertTrue(Collections.max(termsMicros()) <= longestMicros, termsMicros()::toString);
         }
@@ -176,7 +176,7 @@ class LeaderTermsTest {
     void theTurnOfAKilledReplicaCostsOneFastFailover() {
         Run run = new Run(1, SETTINGS);
         run.group.after(1, () -> {
-            run.group.crash(1);
+            run.group.machines().crash(1);
             new RuntimeSignals(run.group).closeLinksOf(1);
         });
         run.forTerms(1.5);
@@ -191,8 +191,8 @@ class LeaderTermsTest {
     void aFaultyReplicaLeadsOnlyInItsTurn(Behavior behavior) {
         Run run = new Run(1, SETTINGS);
         RunChecks checks = new RunChecks(run.group);
-        run.group.observe(checks);
-        run.group.setFaulty(2);
+        run.group.log().observe(checks);
+        run.group.faultBudget().setByzantine(2);
         ByzantineReplicas byzantine = new ByzantineReplicas(run.group);
         byzantine.misbehave(2, behavior, 0, TestCluster.FOREVER_MICROS);
         run.forTerms(5);
@@ -208,8 +208,8 @@ class LeaderTermsTest {
         Run run = new Run(1, SETTINGS.withTermMicros(2 * TERM_MICROS));
         for (long at : List.of(100_000L, 1_200_000L, 2_500_000L, 3_600_000L)) {
             int replicaId = at < 2_000_000 ? 2 : 0;
-            run.group.after(at, () -> run.group.crash(replicaId));
-            run.group.after(at + 1_000, () -> run.group.restart(replicaId, DiskOutcome.LOST_DIRECTORY));
+            run.group.after(at, () -> run.group.machines().crash(replicaId));
+            run.group.after(at + 1_000, () -> run.group.machines().restart(replicaId, DiskOutcome.LOST_DIRECTORY));
         }
         run.forTerms(6.5);
         assertEquals(Optional.of(4L), run.group.replica(3).regency().map(slot -> slot.membership()));

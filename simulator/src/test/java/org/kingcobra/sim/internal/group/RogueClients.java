@@ -82,14 +82,14 @@ public final class RogueClients {
                 floor,
                 Limits.ENVELOPE_LIFETIME_MICROS,
                 operations);
-        group.publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, false));
+        group.log().publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, false));
         return bytes;
     }
 
     /** The most times that an honest replica has executed a rogue's operation. A state transfer skips executions. */
     public long granted(String words) {
         return IntStream.range(0, group.replicaCount())
-                .filter(replicaId -> !group.isByzantine(replicaId))
+                .filter(replicaId -> !group.faultBudget().isByzantine(replicaId))
                 .mapToLong(replicaId -> granted(replicaId, words))
                 .max()
                 .orElse(0);

@@ -68,8 +68,8 @@ class RoutingScenariosTest {
 
     RoutingScenariosTest() {
         group.network().setPolicy(new LinkPolicy(HOP_MICROS, 0, 0, 0, 0));
-        group.observe(checks);
-        group.observe(new Observer() {
+        group.log().observe(checks);
+        group.log().observe(new Observer() {
             @Override
             public void on(SimEvent event) {
                 if (event instanceof Signed signed) {
@@ -102,11 +102,11 @@ class RoutingScenariosTest {
         assertTrue(group.run(HOUR_MICROS), group::toString);
         group.settle(group.nowMicros() + 2 * SETTINGS.leaderTimeoutMicros());
         checks.end();
-        assertEquals(List.of(), group.violations());
+        assertEquals(List.of(), group.log().violations());
     }
 
     private void misbehave(int replica, Behavior behavior) {
-        group.setFaulty(replica);
+        group.faultBudget().setByzantine(replica);
         new ByzantineReplicas(group).misbehave(replica, behavior, FAULT_MICROS, TimeSpan.EVER_MICROS);
     }
 
@@ -148,7 +148,7 @@ class RoutingScenariosTest {
                         SETTINGS,
                         Deployment.PLAIN));
         long[] messages = {0};
-        busy.afterSending((from, message) -> messages[0]++);
+        busy.transport().afterSending((from, message) -> messages[0]++);
 
         assertTrue(busy.run(HOUR_MICROS), busy::toString);
 

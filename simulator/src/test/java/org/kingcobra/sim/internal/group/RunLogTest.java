@@ -14,6 +14,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
+import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
@@ -24,7 +25,7 @@ class RunLogTest {
             new SimKeys(RandomStream.named(1, "keys")).identity("alice").id();
 
     private static Digest hash(Consumer<RunLog> run) {
-        RunLog log = new RunLog(() -> 7);
+        RunLog log = new RunLog(new EventQueue());
         run.accept(log);
         return log.traceHash();
     }

@@ -32,9 +32,9 @@ class SimBudgetsTest {
     private int framesRead;
 
     SimBudgetsTest() {
-        group.setFaulty(FLOODER);
-        group.observe(event -> framesRead += event instanceof ReceivedFromFaulty ? 1 : 0);
-        group.startReplica(VICTIM);
+        group.faultBudget().setByzantine(FLOODER);
+        group.log().observe(event -> framesRead += event instanceof ReceivedFromFaulty ? 1 : 0);
+        group.machines().startReplica(VICTIM);
     }
 
     private void send(int frames) {
@@ -48,7 +48,7 @@ class SimBudgetsTest {
     /** Lets some time pass, and returns the number of frames that the victim has read since the last call. */
     private int read() {
         group.settle(group.nowMicros() + WAIT_MICROS);
-        assertEquals(List.of(), group.violations());
+        assertEquals(List.of(), group.log().violations());
         int read = framesRead;
         framesRead = 0;
         return read;
@@ -79,12 +79,12 @@ class SimBudgetsTest {
 
     @Test
     void framesInTheInboxDoNotPassForThoseOfTheNewKey() {
-        group.clock(VICTIM).pause();
+        group.replica(VICTIM).clock().pause();
         send(1);
         assertEquals(0, read());
 
         replaceKey();
-        group.clock(VICTIM).resume();
+        group.replica(VICTIM).clock().resume();
 
         assertEquals(0, read());
     }

@@ -55,8 +55,8 @@ class SimClientTest {
     private final List<ReplicaFault> blamed = new ArrayList<>();
 
     SimClientTest() {
-        group.observe(checks);
-        group.observe(new Observer() {
+        group.log().observe(checks);
+        group.log().observe(new Observer() {
             @Override
             public void on(SimEvent event) {
                 if (event instanceof Signed signedEvent) {
@@ -72,7 +72,7 @@ class SimClientTest {
         assertTrue(group.run(HOUR_MICROS), group.toString());
         group.settle(group.nowMicros() + MINUTE_MICROS);
         checks.end();
-        assertEquals(List.of(), group.violations());
+        assertEquals(List.of(), group.log().violations());
     }
 
     @Test
@@ -92,7 +92,7 @@ class SimClientTest {
     @EnumSource(ClientFaultKind.class)
     @Tag("full")
     void honestClientsAreAnsweredBesideAnyByzantineClient(ClientFaultKind how) {
-        SimClient dishonest = group.clients().get(0);
+        SimClient dishonest = group.clients().all().get(0);
         dishonest.turnDishonest();
         dishonest.misbehave(Optional.of(how));
         group.after(20_000, () -> dishonest.misbehave(Optional.empty()));
@@ -103,13 +103,13 @@ class SimClientTest {
 
     @Test
     void anHonestClientKeepsToTheRules() {
-        SimClient honest = group.clients().get(0);
+        SimClient honest = group.clients().all().get(0);
         assertThrows(BrokenInvariantError.class, () -> honest.misbehave(Optional.of(ClientFaultKind.GAPS)));
     }
 
     @Test
     void oneReplicaThatSignsWrongAnswersIsNotBelievedAndNamed() {
-        group.setFaulty(3);
+        group.faultBudget().setByzantine(3);
         new ByzantineReplicas(group).misbehave(3, Behavior.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
         runWell();
         assertTrue(blamed.stream().anyMatch(ReplicaFault::isProof));
@@ -122,7 +122,7 @@ class SimClientTest {
         List<Integer> faulty = List.of(2, 3);
         ByzantineReplicas byzantine = new ByzantineReplicas(group);
         for (int replicaId : faulty) {
-            group.setFaulty(replicaId);
+            group.faultBudget().setByzantine(replicaId);
             byzantine.misbehave(replicaId, Behavior.EVASIVE_REPLIES, 0, TimeSpan.EVER_MICROS);
         }
         assertTrue(group.run(HOUR_MICROS), group.toString());
@@ -130,10 +130,10 @@ class SimClientTest {
 
         checks.end();
         assertTrue(
-                group.violations().stream()
+                group.log().violations().stream()
                         .noneMatch(found -> List.of(NO_FALSE_ACCUSATION, NO_FALSE_CONVICTION)
                                 .contains(found.invariant())),
-                () -> group.violations().toString());
+                () -> group.log().violations().toString());
         assertEquals(
                 faulty,
                 group.replica(0).executor().orElseThrow().state().faultRecord().convictedVoters());
@@ -147,7 +147,7 @@ class SimClientTest {
         int client = 4;
         group.network().setReachability((from, to) -> !(deaf[0] && to == client));
         group.after(300_000, () -> deaf[0] = false);
-        group.observe(event -> {
+        group.log().observe(event -> {
             if (event instanceof SimEvent.Executed batch) {
                 batch.execution().leaves().stream()
                         .skip(batch.envelopes().size())
@@ -173,7 +173,7 @@ class SimClientTest {
                         SETTINGS.withPendingEnvelopesMax(2),
                         Deployment.PLAIN));
         List<SimMessage> messages = new ArrayList<>();
-        crowded.observe(event -> {
+        crowded.log().observe(event -> {
             if (event instanceof Sent sent) {
                 messages.add(sent.message());
             }

@@ -84,22 +84,22 @@ class SimGroupTest {
     @Test
     void aStormOfEventsEndsSoonAfterAViolationButNotWithoutOne() {
         SimGroup group = group(1, 4);
-        AtomicLong left = new AtomicLong(3 * SimGroup.EVENTS_AFTER_VIOLATION_MAX);
+        AtomicLong left = new AtomicLong(3 * RunLog.EVENTS_AFTER_VIOLATION_MAX);
         storm(group, left);
         group.settle(1);
         assertEquals(0, left.get());
 
-        group.violate(NO_LIBRARY_BUG, 0, "the cause");
-        left.set(3 * SimGroup.EVENTS_AFTER_VIOLATION_MAX);
+        group.log().violate(NO_LIBRARY_BUG, 0, "the cause");
+        left.set(3 * RunLog.EVENTS_AFTER_VIOLATION_MAX);
         storm(group, left);
         group.settle(HOUR_MICROS);
-        group.violate(LIVENESS, 0, "only follows from the early end");
+        group.log().violate(LIVENESS, 0, "only follows from the early end");
 
-        assertEquals(2 * SimGroup.EVENTS_AFTER_VIOLATION_MAX, left.get());
+        assertEquals(2 * RunLog.EVENTS_AFTER_VIOLATION_MAX, left.get());
         assertEquals(HOUR_MICROS, group.nowMicros());
         assertEquals(
                 List.of(NO_LIBRARY_BUG),
-                group.violations().stream().map(Violation::invariant).toList());
+                group.log().violations().stream().map(Violation::invariant).toList());
     }
 
     private static void storm(SimGroup group, AtomicLong left) {
@@ -113,7 +113,7 @@ class SimGroupTest {
     @Test
     void aBugThatATimerBringsOutStopsItsReplicaAndNotTheRun() {
         SimGroup group = group(1, 4);
-        group.observe(event -> {
+        group.log().observe(event -> {
             if (event instanceof UsageSampled sampled) {
                 Invariants.check(sampled.replicaId() != 2, "a slip that shows in replica %s only", sampled.replicaId());
             }
@@ -132,7 +132,7 @@ class SimGroupTest {
     void anErrorOfAServicesOwnStopsItsReplicaAndNotTheRun() {
         for (Error bug : List.of(new AssertionError("a slip"), new StackOverflowError("a slip"))) {
             SimGroup group = group(1, 4);
-            group.observe(event -> {
+            group.log().observe(event -> {
                 if (event instanceof UsageSampled sampled && sampled.replicaId() == 2) {
                     throw bug;
                 }
@@ -160,7 +160,7 @@ class SimGroupTest {
                     SETTINGS,
                     Deployment.PLAIN.with(durability));
             SimGroup group = new SimGroup(seed, shape);
-            group.disk(3).setCapacity(DISK_BYTES);
+            group.replica(3).disk().setCapacity(DISK_BYTES);
             assertTrue(group.run(HOUR_MICROS));
             group.settle(group.nowMicros() + 60_000_000L);
             assertEquals(group.replica(0).executed(), group.replica(3).executed(), group.toString());
@@ -178,7 +178,7 @@ class SimGroupTest {
                         SETTINGS,
                         Deployment.PLAIN));
         RunChecks watching = new RunChecks(group);
-        group.observe(watching);
+        group.log().observe(watching);
         checks = Optional.of(watching);
         return group;
     }
@@ -186,6 +186,6 @@ class SimGroupTest {
     private List<Violation> violations(SimGroup group) {
         group.settle(group.nowMicros() + 10_000_000L);
         checks.orElseThrow().end();
-        return group.violations();
+        return group.log().violations();
     }
 }

@@ -40,19 +40,19 @@ class SimReaderTest {
     private final List<Read> reads = new ArrayList<>();
 
     SimReaderTest() {
-        group.observe(checks);
+        group.log().observe(checks);
     }
 
     private void runWell() {
         assertTrue(group.run(HOUR_MICROS), group.toString());
         group.settle(group.nowMicros() + MINUTE_MICROS);
         checks.end();
-        assertEquals(List.of(), group.violations());
+        assertEquals(List.of(), group.log().violations());
     }
 
     @Test
     void inAGroupThatIsWellEveryReadIsAnsweredOutsideTheOrderAndQuickly() {
-        group.observe(event -> {
+        group.log().observe(event -> {
             if (event instanceof Read read) {
                 reads.add(read);
             }
@@ -69,7 +69,7 @@ class SimReaderTest {
     void anAmnesiacReplicaAnswersNoReadBeforeItHasRejoined() {
         List<String> answeredAsAmnesiac = new ArrayList<>();
         long[] counts = new long[2];
-        group.observe(event -> {
+        group.log().observe(event -> {
             if (event instanceof Sent sent) {
                 long atMicros = sent.atMicros();
                 SimMessage message = sent.message();
@@ -85,8 +85,8 @@ class SimReaderTest {
             }
         });
         group.after(30_000, () -> {
-            group.crash(AMNESIAC);
-            group.restart(AMNESIAC, DiskOutcome.LOST_DIRECTORY);
+            group.machines().crash(AMNESIAC);
+            group.machines().restart(AMNESIAC, DiskOutcome.LOST_DIRECTORY);
         });
         runWell();
         assertEquals(List.of(), answeredAsAmnesiac);

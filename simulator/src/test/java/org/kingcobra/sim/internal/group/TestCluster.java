@@ -69,10 +69,10 @@ public final class TestCluster {
         requested = new NumberedOperations(replicas, size.clients(), size.operations());
         group = new SimGroup(seed, new SimGroup.Shape(replicas, requested, ClientPace.of(0, settings), settings));
         checks = new RunChecks(group);
-        group.observe(checks);
-        group.observe(said);
-        group.observe(states);
-        group.observe(behaviors);
+        group.log().observe(checks);
+        group.log().observe(said);
+        group.log().observe(states);
+        group.log().observe(behaviors);
         byzantine = new ByzantineReplicas(group);
         rogues = new RogueClients(group, requested);
     }
@@ -116,7 +116,7 @@ public final class TestCluster {
     public TestCluster crash(int replicaId, long atMicros) {
         return at(atMicros, () -> {
             gone.add(replicaId);
-            group.crash(replicaId);
+            group.machines().crash(replicaId);
         });
     }
 
@@ -132,13 +132,13 @@ public final class TestCluster {
 
     private void restart(int replicaId, DiskOutcome found) {
         gone.remove(replicaId);
-        group.restart(replicaId, found);
+        group.machines().restart(replicaId, found);
     }
 
     /** Crashes a replica at a step of the protocol. */
     public CrashTrigger crashAt(int replicaId, CrashTrigger.Step step, int copies) {
         CrashTrigger trigger = new CrashTrigger(group, replicaId, step, copies);
-        group.observe(trigger);
+        group.log().observe(trigger);
         return trigger;
     }
 
@@ -153,13 +153,13 @@ public final class TestCluster {
 
     /** Pauses the replica. Its messages wait. */
     public TestCluster pause(int replicaId, long fromMicros, long toMicros) {
-        at(fromMicros, () -> group.clock(replicaId).pause());
-        return at(toMicros, () -> group.clock(replicaId).resume());
+        at(fromMicros, () -> group.replica(replicaId).clock().pause());
+        return at(toMicros, () -> group.replica(replicaId).clock().resume());
     }
 
     /** The replica's own clock jumps, and goes wrong from then on. */
     public TestCluster skew(int replicaId, long atMicros, long ratePpm, long jumpMicros) {
-        return at(atMicros, () -> group.clock(replicaId).skew(ratePpm, jumpMicros));
+        return at(atMicros, () -> group.replica(replicaId).clock().skew(ratePpm, jumpMicros));
     }
 
     /**
@@ -168,7 +168,7 @@ public final class TestCluster {
      */
     public TestCluster damage(int replicaId, long atMicros) {
         return at(atMicros, () -> {
-            group.setFaulty(replicaId);
+            group.faultBudget().setByzantine(replicaId);
             requested.damage(replicaId);
         });
     }
@@ -198,7 +198,7 @@ public final class TestCluster {
     /** Marks the replica as faulty. */
     private void blame(int replicaId) {
         guilty.add(replicaId);
-        group.setFaulty(replicaId);
+        group.faultBudget().setByzantine(replicaId);
     }
 
     /** Sends a message in a replica's name, past its behaviors. */
@@ -285,8 +285,8 @@ public final class TestCluster {
 
     /** Bytes of the files on its disk, without the ring of votes, whose own bound {@code bounded-resources} checks. */
     public long diskBytes(int replicaId) {
-        return group.disk(replicaId).use().bytes()
-                - group.disk(replicaId).ringUse().bytes();
+        return group.replica(replicaId).disk().use().bytes()
+                - group.replica(replicaId).disk().ringUse().bytes();
     }
 
     public long executed(int replicaId) {
@@ -406,7 +406,7 @@ public final class TestCluster {
     }
 
     public Digest traceHash() {
-        return group.traceHash();
+        return group.log().traceHash();
     }
 
     public TestCluster convicts(int replicaId) {

@@ -40,6 +40,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.group.GroupSetup;
 import org.kingcobra.sim.internal.group.ScriptedGroup;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.kernel.Keys;
@@ -89,7 +90,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
         this.forger = new Forger(this, List.copyOf(adversary.parties.values()));
         this.cluster = new ScriptedGroup(
                 random.nextLong(),
-                new ScriptedGroup.Setup(initialConfig, keys, SettingChecks.STORABLE_MEBIBYTES),
+                new GroupSetup(initialConfig, keys, SettingChecks.STORABLE_MEBIBYTES),
                 this,
                 adversary.faults);
     }
