@@ -12,10 +12,10 @@ import org.kingcobra.sim.internal.group.SlowDiskRuns;
 import org.kingcobra.sim.internal.group.StarvationRuns;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.SwarmParameters;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.internal.shrink.Shrinker;
 import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
-import org.kingcobra.sim.internal.workload.MapWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
@@ -51,9 +51,9 @@ public final class Simulation {
     private Simulation() {}
 
     /**
-     * Generates the scenario of a seed, with a random workload.
+     * Generates the scenario of a seed, with a random one of the {@linkplain Workloads named workloads}.
      *
-     * @throws IllegalArgumentException if the number of replicas is out of range
+     * @throws IllegalArgumentException if the number of replicas is out of range, or the class path lists no workload
      */
     public static Scenario generate(long seed, int replicas) {
         return generate(seed, replicas, Workloads.draw(RandomStream.named(seed, "workload")));
@@ -90,7 +90,7 @@ public final class Simulation {
 
         FaultPlan plan = PlanGenerator.generate(random, swarm);
         plan = PlanGenerator.withExcesses(RandomStream.named(seed, "excesses"), swarm, plan);
-        if (workload instanceof MapWorkload) {
+        if (workload.specialRuns().contains(SpecialRun.ROTTING_PAGES)) {
             plan = PlanGenerator.withRot(RandomStream.named(seed, "rot"), swarm, plan);
         }
         Scenario generated = Scenario.DEFAULT
@@ -111,13 +111,13 @@ public final class Simulation {
             generated = generated.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));
         }
         RandomStream disk = RandomStream.named(seed, "slow disk");
-        if (geography.isNone() && SlowDiskRuns.suits(generated) && disk.below(8) == 0) {
+        if (geography.isNone() && SlowDiskRuns.suits(generated, workload) && disk.below(8) == 0) {
             return SlowDiskRuns.of(generated, disk);
         }
         RandomStream leaders = RandomStream.named(seed, "faulty leaders");
-        if (geography.isNone() && StarvationRuns.suits(generated) && leaders.below(ONE_IN_STARVES) == 0) {
+        if (geography.isNone() && StarvationRuns.suits(generated, workload) && leaders.below(ONE_IN_STARVES) == 0) {
             return StarvationRuns.of(generated, leaders);
-        } else if (geography.isNone() && OutageRuns.suits(generated) && leaders.below(ONE_IN_HAS_OUTAGE) == 0) {
+        } else if (geography.isNone() && OutageRuns.suits(generated, workload) && leaders.below(ONE_IN_HAS_OUTAGE) == 0) {
             return OutageRuns.of(generated, leaders);
         }
         return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0

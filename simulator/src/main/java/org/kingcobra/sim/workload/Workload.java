@@ -2,6 +2,7 @@ package org.kingcobra.sim.workload;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -9,6 +10,7 @@ import org.kingcobra.sim.internal.session.OperationText;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -37,6 +39,11 @@ public interface Workload {
     /** Whether its commands cost much time. Half of its schedules then have no faults, so that only the load can do harm. */
     default boolean isHeavy() {
         return false;
+    }
+
+    /** The special runs that suit it. Some of its random schedules are such runs, and their invariants apply to it. */
+    default Set<SpecialRun> specialRuns() {
+        return Set.of();
     }
 
     /** Whether some runs of its handlers hang, so that the group needs circuit breakers. Its model must expect those. */

@@ -10,8 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The workloads that can be named. */
+/** The workloads that the class path lists in {@code META-INF/services}. The simulator itself has none. */
 public final class Workloads {
+    private static final String ADVICE = ": pass your workload itself, or list its class in META-INF/services/" + Workload.class.getName();
     private static final SortedMap<String, Workload> BY_NAME = load();
     private static final List<String> LOTS = BY_NAME.values().stream()
             .flatMap(workload -> Collections.nCopies(workload.lots(), workload.name()).stream())
@@ -40,6 +41,7 @@ public final class Workloads {
 
     /** Randomly selects the name of a workload, by the workloads' weights. */
     public static String draw(RandomStream random) {
+        checkArgument(!LOTS.isEmpty(), "no workload can be selected at random%s", ADVICE);
         return random.pick(LOTS);
     }
 
@@ -49,6 +51,7 @@ public final class Workloads {
      * @throws IllegalArgumentException if there is none
      */
     public static Workload named(String name) {
+        checkArgument(!BY_NAME.isEmpty(), "no workload is named '%s'%s", name, ADVICE);
         checkArgument(isKnown(name), "expected one of %s, got '%s'", names(), name);
         return requireNonNull(BY_NAME.get(name));
     }

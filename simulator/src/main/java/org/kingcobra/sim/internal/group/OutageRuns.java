@@ -15,10 +15,12 @@ import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
+import org.kingcobra.sim.workload.Workload;
 
 /**
  * Runs with an outage of minutes, after which a Byzantine replica leads, and the invariant {@code running-time}. The
@@ -39,9 +41,9 @@ public final class OutageRuns {
 
     private OutageRuns() {}
 
-    /** The group must tolerate a fault, and its replicas must send the readings of running clocks. */
-    public static boolean suits(Scenario scenario) {
-        return scenario.firstSize().f() > 0 && List.of("counter", "register").contains(scenario.workload());
+    /** Whether the workload allows such a run, and the group tolerates a fault. */
+    public static boolean suits(Scenario scenario, Workload workload) {
+        return scenario.firstSize().f() > 0 && workload.specialRuns().contains(SpecialRun.OUTAGE);
     }
 
     /** The scenario with such an outage instead of its faults. Only the Byzantine replica hears its peers, some of which restart. */
@@ -70,7 +72,7 @@ public final class OutageRuns {
     /** Empty unless the run's clocks show virtual time, and are not manual. */
     static Optional<Observer> check(Scenario scenario, SimGroup group) {
         long periodMicros = group.session().clockPeriodMicros();
-        boolean areTrue = suits(scenario)
+        boolean areTrue = suits(scenario, group.workload())
                 && periodMicros > 0
                 && scenario.plan().faults().stream().noneMatch(fault -> fault.kind() == FaultKind.SKEW);
         long gapMicros = Math.max(GAP_MICROS_MIN, PERIODS_PER_GAP * periodMicros);

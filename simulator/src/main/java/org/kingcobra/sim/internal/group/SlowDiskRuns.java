@@ -15,10 +15,12 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
+import org.kingcobra.sim.workload.Workload;
 
 /**
  * Runs whose only fault is one stalling or hung disk, and their invariant {@code slow-disk}. Another fault could make
@@ -35,9 +37,9 @@ public final class SlowDiskRuns {
 
     private SlowDiskRuns() {}
 
-    /** The group must tolerate a fault, and its commands must be too cheap to delay a leader. */
-    public static boolean suits(Scenario scenario) {
-        return scenario.firstSize().f() > 0 && List.of("counter", "register").contains(scenario.workload());
+    /** Whether the workload allows such a run, and the group tolerates a fault. */
+    public static boolean suits(Scenario scenario, Workload workload) {
+        return scenario.firstSize().f() > 0 && workload.specialRuns().contains(SpecialRun.SLOW_DISK);
     }
 
     /** The scenario with such a disk instead of its faults. It has the timeouts of production, and lasts some rounds of short terms. */
@@ -67,7 +69,7 @@ public final class SlowDiskRuns {
                 && faults.get(0) instanceof Fault.DiskFault fault
                 && KINDS.contains(fault.what())
                 && fault.replicaId() < scenario.replicas()
-                && suits(scenario)
+                && suits(scenario, group.workload())
                 && scenario.deployment().equals(Deployment.PLAIN)
                 && scenario.settings().equals(withTimers(scenario.settings()))) {
             return Optional.of(new PassedOver(

@@ -17,10 +17,12 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
+import org.kingcobra.sim.workload.Workload;
 
 /**
  * Runs in which f Byzantine replicas try to lead for more than their share, and their invariant {@code leader-share}.
@@ -46,10 +48,9 @@ public final class StarvationRuns {
 
     private StarvationRuns() {}
 
-    /** The group must tolerate a fault, and its clients must send requests throughout. */
-    public static boolean suits(Scenario scenario) {
-        return scenario.firstSize().f() > 0
-                && List.of("counter", "register", "heavy").contains(scenario.workload());
+    /** Whether the workload allows such a run, and the group tolerates a fault. */
+    public static boolean suits(Scenario scenario, Workload workload) {
+        return scenario.firstSize().f() > 0 && workload.specialRuns().contains(SpecialRun.STARVATION);
     }
 
     /** The scenario with such replicas instead of its faults. It has the timeouts of production, and lasts a round of short terms. */
@@ -86,7 +87,7 @@ public final class StarvationRuns {
 
     /** Empty for any other run. */
     static Optional<Observer> check(Scenario scenario, SimGroup group) {
-        boolean isSuch = suits(scenario)
+        boolean isSuch = suits(scenario, group.workload())
                 && !scenario.beyondBudget()
                 && scenario.deployment().equals(Deployment.PLAIN)
                 && scenario.settings().equals(withTimers(scenario.settings()))

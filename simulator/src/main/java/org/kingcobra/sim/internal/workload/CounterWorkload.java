@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.workload;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -16,6 +17,7 @@ import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Actor.Script;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.random.RandomStream;
 
 /** One counter that all clients add to. A duplicated, lost or reordered operation shows in the next reply. */
@@ -25,6 +27,11 @@ public final class CounterWorkload extends SingleServiceWorkload {
 
     public CounterWorkload() {
         super("counter", 4);
+    }
+
+    @Override
+    public Set<SpecialRun> specialRuns() {
+        return Set.of(SpecialRun.SLOW_DISK, SpecialRun.STARVATION, SpecialRun.OUTAGE);
     }
 
     /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */

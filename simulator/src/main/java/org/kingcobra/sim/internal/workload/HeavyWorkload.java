@@ -3,6 +3,7 @@ package org.kingcobra.sim.internal.workload;
 import com.google.common.primitives.Longs;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -15,6 +16,7 @@ import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -36,6 +38,11 @@ public final class HeavyWorkload extends SingleServiceWorkload {
 
     public HeavyWorkload() {
         super("heavy", 2);
+    }
+
+    @Override
+    public Set<SpecialRun> specialRuns() {
+        return Set.of(SpecialRun.STARVATION);
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.kingcobra.sim.internal.workload;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -36,6 +38,11 @@ public final class MapWorkload extends SingleServiceWorkload {
 
     public MapWorkload() {
         super("maps", 2);
+    }
+
+    @Override
+    public Set<SpecialRun> specialRuns() {
+        return Set.of(SpecialRun.ROTTING_PAGES);
     }
 
     private record Step(String verb, int first, int count, int length) {

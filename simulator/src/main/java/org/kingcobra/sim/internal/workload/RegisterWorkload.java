@@ -3,6 +3,7 @@ package org.kingcobra.sim.internal.workload;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
@@ -22,6 +23,7 @@ import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.internal.workload.RegisterLinearizabilityCheck.Register;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -30,6 +32,11 @@ public final class RegisterWorkload extends SingleServiceWorkload {
 
     public RegisterWorkload() {
         super("register", 4);
+    }
+
+    @Override
+    public Set<SpecialRun> specialRuns() {
+        return Set.of(SpecialRun.SLOW_DISK, SpecialRun.STARVATION, SpecialRun.OUTAGE);
     }
 
     /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
