@@ -20,7 +20,6 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +66,7 @@ import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
+import org.kingcobra.sim.internal.check.ReferenceExecutor;
 import org.kingcobra.sim.internal.check.ReplyProseCheck;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.report.SimReport;
@@ -105,9 +105,8 @@ final class ConsortiumOracle {
 
     private final ModelJournal journal = new ModelJournal();
     private final SimReport.Marks marks;
-    private final NavigableMap<Long, Outcome> outcomes = new TreeMap<>();
     private final Map<OperationId, Reply> replies = new LinkedHashMap<>();
-    private BatchExecutor reference;
+    private final ReferenceExecutor<Outcome> replay;
     private long nowMicros;
     private int version;
     private long answers;
@@ -120,7 +119,7 @@ final class ConsortiumOracle {
         this.commerce = new CommerceOracle(journal, marks, ModelDelays.AGE_MICROS_MAX);
         this.parties = new PartyModel(journal, group);
         this.model = new FactoringModel(journal, parties);
-        this.reference = HistoryReplay.executorOf(group, release(Factoring.NEWEST));
+        this.replay = new ReferenceExecutor<>(HistoryReplay.executorOf(group, release(Factoring.NEWEST)));
     }
 
     List<Mount> release(int release) {
@@ -138,12 +137,12 @@ final class ConsortiumOracle {
 
     /** The state after the newest batch. The caller must not change it. */
     BatchExecutor reference() {
-        return reference;
+        return replay.executor();
     }
 
     /** The batches since the bootstrap, without those that a recovery has dropped. */
     NavigableMap<Long, Outcome> outcomes() {
-        return Collections.unmodifiableNavigableMap(outcomes);
+        return replay.outcomes();
     }
 
     Optional<Reply> replyTo(OperationId operation) {
@@ -171,28 +170,26 @@ final class ConsortiumOracle {
     /** On a recovery: take back the dropped batches, and continue from a new replica's first state. */
     void recovered(GroupConfig successor, StateImage first) throws MalformedStateException {
         Succession from = successor.succession().orElseThrow();
-        outcomes.tailMap(from.sequence(), false).clear();
-        journal.undoTo(outcomes.lastEntry().getValue().mark());
+        replay.continueAfter(from.sequence(), HistoryReplay.executorOf(successor, release(Factoring.NEWEST)));
+        journal.undoTo(outcomes().lastEntry().getValue().mark());
         parties.recovered(successor.chain());
         // The cards of a second recovery may be no younger than those of the first.
         idFloor = from.clockMicros() > idFloor ? from.clockMicros() : idFloor + (1L << 40);
         model.recovered(idFloor);
-        reference = HistoryReplay.executorOf(successor, release(Factoring.NEWEST));
-        reference.restore(first.copy());
-        nowMicros = outcomes.values().stream()
+        reference().restore(first.copy());
+        nowMicros = outcomes().values().stream()
                 .flatMap(each -> each.calls().stream())
                 .mapToLong(HistoryReplay.Call::agreedTimeMicros)
                 .max()
                 .orElseThrow();
         InvariantViolationException.unless(
-                reference.state().agreedTimeMicros() == nowMicros, AGREED_TIME, "a recovery has changed agreed time");
+                reference().state().agreedTimeMicros() == nowMicros, AGREED_TIME, "a recovery has changed agreed time");
     }
 
     void executed(String replica, DecidedBatch batch, BatchOutcome execution, Function<ByteString, Envelope> reader) {
-        if (batch.sequence() > reference.state().sequence()) {
-            new Judging(batch).judge(batch.envelopes().stream().map(reader).toList());
-        }
-        BatchOutcome expected = requireNonNull(outcomes.get(batch.sequence())).execution();
+        BatchOutcome expected = replay.follow(batch, next -> Optional.of(new Judging(next).judge(next.envelopes().stream().map(reader).toList())))
+                .orElseThrow(() -> new IllegalStateException("no replica has executed the batch before " + batch.sequence()))
+                .execution();
         InvariantViolationException.unless(
                 execution.chainHead().equals(expected.chainHead()),
                 AGREEMENT,
@@ -217,7 +214,7 @@ final class ConsortiumOracle {
 
     /** Compares a state of any batch. The first state of a recovered group follows no batch, and is checked by its use. */
     void checkState(GroupState state, InvariantId invariant, String what) {
-        Outcome then = outcomes.get(state.sequence());
+        Outcome then = outcomes().get(state.sequence());
         InvariantViolationException.unless(
                 then == null
                         || (then.execution().chainHead().equals(state.chainHead())
@@ -281,7 +278,7 @@ final class ConsortiumOracle {
     void checkIncompatible(GroupConfig group, List<Mount> release, String what) throws MalformedStateException {
         try {
             HistoryReplay.executorOf(group, release)
-                    .restore(reference.snapshot().copy());
+                    .restore(reference().snapshot().copy());
         } catch (IncompatibleServicesException e) {
             return;
         }
@@ -304,7 +301,7 @@ final class ConsortiumOracle {
         return new ModelCall(
                 parties.requester(operation.client()),
                 operation,
-                reference.state().sequence(),
+                reference().state().sequence(),
                 nowMicros,
                 version,
                 hasQuota);
@@ -388,7 +385,7 @@ final class ConsortiumOracle {
 
     private void checkCharge(String part, long expected) {
         long bytes =
-                requireNonNull(reference.state().storage().usage().get(part)).bytes();
+                requireNonNull(reference().state().storage().usage().get(part)).bytes();
         InvariantViolationException.unless(
                 bytes == expected, BOUNDED_RESOURCES, "%s is charged %s bytes instead of %s", part, bytes, expected);
     }
@@ -412,7 +409,7 @@ final class ConsortiumOracle {
         private long leastSteps;
 
         Judging(DecidedBatch batch) {
-            execution = reference.apply(batch, this);
+            execution = reference().apply(batch, this);
         }
 
         @Override
@@ -425,14 +422,14 @@ final class ConsortiumOracle {
             facts.put(
                     id,
                     new Facts(
-                            reference.state().agreedTimeMicros(),
-                            reference.state().outageMicros(),
-                            reference.state().configurations(),
+                            reference().state().agreedTimeMicros(),
+                            reference().state().outageMicros(),
+                            reference().state().configurations(),
                             List.copyOf(dueRuns)));
             dueRuns.clear();
         }
 
-        void judge(List<Envelope> envelopes) {
+        Outcome judge(List<Envelope> envelopes) {
             for (ServiceFailure failure : execution.failures()) {
                 InvariantViolationException.unless(
                         failure.thrown() instanceof FactoringApi.PlannedFailure
@@ -453,7 +450,7 @@ final class ConsortiumOracle {
                         replies.putIfAbsent(envelopes.get(i).operationId(index), given.get(index));
                         record(envelopes.get(i), index, given.get(index));
                     }
-                } else if (reference
+                } else if (reference()
                         .state()
                         .configurations()
                         .lastWith(envelopes.get(i).client())
@@ -463,7 +460,7 @@ final class ConsortiumOracle {
                     judgeClient(envelopes.get(i), given);
                 }
             }
-            MapBounds.check(reference);
+            MapBounds.check(reference());
             if (predicts) {
                 judgeEvents(
                         eventsBefore,
@@ -472,15 +469,13 @@ final class ConsortiumOracle {
                                 .subList(envelopes.size(), execution.leaves().size())));
                 judgeState();
             }
-            outcomes.put(
-                    execution.sequence(),
-                    new Outcome(execution, calls, reference.state().stateRoots(), journal.mark()));
+            return new Outcome(execution, calls, reference().state().stateRoots(), journal.mark());
         }
 
         /** Returns the events of the other services. */
         private List<BatchOutcome.Answer> judgeCommerce(List<BatchOutcome.Answer> leaves) {
             calls.forEach(call ->
-                    commerce.executed(call.operation().client(), call.request(), call.reply(), reference.state()));
+                    commerce.executed(call.operation().client(), call.request(), call.reply(), reference().state()));
             List<Object> own = new ArrayList<>();
             List<BatchOutcome.Answer> others = new ArrayList<>();
             for (BatchOutcome.Answer leaf : leaves) {
@@ -488,21 +483,21 @@ final class ConsortiumOracle {
                 CommerceOracle.decode(event.getTopic(), event.getPayload())
                         .ifPresentOrElse(own::add, () -> others.add(leaf));
             }
-            commerce.endBatch(own, reference.state());
+            commerce.endBatch(own, reference().state());
             return others;
         }
 
         private void judgeState() {
-            version = reference.state().services().get(0).activeVersion();
+            version = reference().state().services().get(0).activeVersion();
             if (version > 0) {
                 checkCharge(Factoring.NAME, model.storage.totalBytes());
                 checkCharge(Factoring.NAME + "/events", model.events.retainedBytes());
                 long dueMicros = requireNonNull(
-                                reference.state().activeServices().get(Factoring.NAME))
+                                reference().state().activeServices().get(Factoring.NAME))
                         .nextDueMicros();
                 InvariantViolationException.unless(
                         dueMicros == model.nextDueMicros()
-                                && reference.state().nextDueMicros() <= (model.isBackfilling(version) ? 0 : dueMicros),
+                                && reference().state().nextDueMicros() <= (model.isBackfilling(version) ? 0 : dueMicros),
                         DEADLINES_ARE_MET,
                         "the next work is due at %s instead of %s",
                         dueMicros,

@@ -1,12 +1,9 @@
 package org.kingcobra.workload.ledger;
 
-import static java.util.Objects.requireNonNull;
 import static org.kingcobra.workload.ledger.LedgerStep.expect;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -17,6 +14,7 @@ import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.EnvelopeCheck;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.internal.check.ReferenceExecutor;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
@@ -37,9 +35,7 @@ final class LedgerCheck implements Check {
     private final List<Mount> mounts;
     private final LedgerModel model;
     private final Violations findings;
-    private final Map<Long, List<ByteString>> batches = new TreeMap<>();
-    private final Map<Long, List<Object>> outcomes = new TreeMap<>();
-    private @Nullable BatchExecutor reference;
+    private @Nullable ReferenceExecutor<List<Object>> reference;
     private boolean hasFailed;
 
     LedgerCheck(Setting setting, List<Mount> mounts, LedgerModel model, Violations findings) {
@@ -56,7 +52,7 @@ final class LedgerCheck implements Check {
             if (!hasFailed && event instanceof Executed executed) {
                 onExecuted(executed);
             } else if (!hasFailed && event instanceof RunEnded ended && reference != null) {
-                model.audit.run(new LedgerView(reference.state()));
+                model.audit.run(new LedgerView(reference.executor().state()));
                 ended.replicas().stream()
                         .filter(ReplicaState::hasAllPages)
                         .flatMap(replica -> replica.executor().stream())
@@ -70,38 +66,32 @@ final class LedgerCheck implements Check {
             findings.add(InvariantViolationException.violationOf(
                     e,
                     event.atMicros(),
-                    reference == null ? 0 : reference.state().sequence(),
+                    reference == null ? 0 : reference.executor().state().sequence(),
                     model.story()));
         }
     }
 
     private void onExecuted(Executed event) {
         if (reference == null) {
-            EnvelopeCheck envelopes = new EnvelopeCheck(setting.genesis().groupId(), setting.signatures());
-            reference = new BatchExecutor(
-                    setting.genesis(),
-                    envelopes,
+            reference = new ReferenceExecutor<>(setting.newExecutor(
+                    new EnvelopeCheck(setting.genesis().groupId(), setting.signatures()),
                     mounts,
-                    ExecutorOptions.preset(event.executor().state().rules())
-                            .verifyingWith(setting.signatures())
-                            .build());
+                    ExecutorOptions.preset(event.executor().state().rules())));
         }
-        batches.putIfAbsent(event.sequence(), event.envelopes());
-        for (long next = reference.state().sequence() + 1; batches.containsKey(next); next++) {
-            BatchOutcome execution = reference.apply(
-                    new DecidedBatch(next, requireNonNull(batches.get(next))),
-                    model.following(new LedgerView(reference.state())));
-            outcomes.put(next, outcome(execution, reference.state()));
-        }
-        List<Object> expected = outcomes.get(event.sequence());
-        InvariantViolationException.unless(
-                expected == null
-                        || expected.equals(
-                                outcome(event.execution(), event.executor().state())),
-                InvariantId.AGREEMENT,
-                "after batch %s, replica %s differs from the ledger that the model has checked",
-                event.sequence(),
-                event.replicaId());
+        BatchExecutor alone = reference.executor();
+        reference
+                .follow(new DecidedBatch(event.sequence(), event.envelopes()), batch -> Optional.of(judge(alone, batch)))
+                .ifPresent(expected -> InvariantViolationException.unless(
+                        expected.equals(outcome(event.execution(), event.executor().state())),
+                        InvariantId.AGREEMENT,
+                        "after batch %s, replica %s differs from the ledger that the model has checked",
+                        event.sequence(),
+                        event.replicaId()));
+    }
+
+    private List<Object> judge(BatchExecutor alone, DecidedBatch batch) {
+        BatchOutcome execution = alone.apply(batch, model.following(new LedgerView(alone.state())));
+        return outcome(execution, alone.state());
     }
 
     private static List<Object> outcome(BatchOutcome execution, GroupState state) {
