@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.event.SimEvent;
-import org.kingcobra.sim.internal.group.OutageRuns;
-import org.kingcobra.sim.internal.group.StarvationRuns;
+import org.kingcobra.sim.internal.script.OutageRuns;
+import org.kingcobra.sim.internal.script.StarvationRuns;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 

@@ -24,6 +24,7 @@ import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.StateComparison.Bytes;
 import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
 import org.kingcobra.sim.internal.event.SimEvent.Crashed;

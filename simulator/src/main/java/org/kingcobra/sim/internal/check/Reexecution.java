@@ -41,6 +41,7 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.AgreementCheck.Divergence;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.SimEvent;

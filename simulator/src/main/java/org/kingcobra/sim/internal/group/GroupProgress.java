@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.sim.internal.kernel.EventQueue;
+import org.kingcobra.sim.internal.kernel.SimFrames;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.scenario.Geography;

@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;

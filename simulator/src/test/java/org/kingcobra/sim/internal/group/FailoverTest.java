@@ -21,6 +21,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.internal.event.SimEvent.Restored;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.script.RunChecks;
 import org.kingcobra.testing.ShareOfTries;
 
 /** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/internals/failover.md). */

@@ -24,6 +24,8 @@ import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
+import org.kingcobra.sim.internal.script.ByzantineReplicas;
+import org.kingcobra.sim.internal.script.RunChecks;
 
 /** Terms and the order of leaders in virtual time (docs/internals/protocol.md, rule 22). Terms are as short as they can be. */
 class LeaderTermsTest {

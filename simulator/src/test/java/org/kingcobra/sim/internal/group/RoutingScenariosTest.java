@@ -30,6 +30,8 @@ import org.kingcobra.sim.internal.event.SimEvent.Blamed;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.Signed;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.script.ByzantineReplicas;
+import org.kingcobra.sim.internal.script.RunChecks;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Workloads;

@@ -19,6 +19,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
+import org.kingcobra.sim.internal.script.RunChecks;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Workloads;

@@ -11,6 +11,7 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.event.SimEvent.Read;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.script.RunChecks;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.scenario.Scenario.Deployment;

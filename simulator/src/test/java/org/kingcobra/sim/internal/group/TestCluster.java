@@ -22,6 +22,9 @@ import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.byzantine.TwinScenario;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork.Reachability;
+import org.kingcobra.sim.internal.script.ByzantineReplicas;
+import org.kingcobra.sim.internal.script.RunChecks;
+import org.kingcobra.sim.internal.script.TwinReplica;
 import org.kingcobra.testing.ShareOfTries;
 
 /** A group on which a test plays an attack, with the conditions that must hold after any attack. */

@@ -16,10 +16,10 @@ import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.internal.group.FaultEpisodes;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.SwarmParameters;
+import org.kingcobra.sim.internal.script.FaultEpisodes;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.Scenario;
 

@@ -36,8 +36,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.kernel.SimDisk;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 

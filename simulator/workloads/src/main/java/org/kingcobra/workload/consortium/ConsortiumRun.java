@@ -38,7 +38,7 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;

@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Fault;
-import org.kingcobra.sim.internal.group.FaultEpisodes;
+import org.kingcobra.sim.internal.script.FaultEpisodes;
 import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.random.RandomStream;

@@ -33,7 +33,7 @@ import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 
 /**
  * Checks {@code erasure}: stores a secret in keys, values, an index, results, a proposal and a request id, and removes

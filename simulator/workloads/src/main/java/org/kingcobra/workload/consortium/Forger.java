@@ -48,8 +48,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.kernel.BitFlips;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 

@@ -41,9 +41,9 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.group.GroupSetup;
-import org.kingcobra.sim.internal.group.ScriptedGroup;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.kernel.Keys;
+import org.kingcobra.sim.internal.script.ScriptedGroup;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Acts as the clients and operators of one simulated group, from its bootstrap or recovery on. Each call waits in virtual time. */

@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.execution.GroupState;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 
 /** A group as its clients use it: the simulated replicas of a consortium, or a {@link SingleExecutorGroup}. */
 interface GroupUnderTest {

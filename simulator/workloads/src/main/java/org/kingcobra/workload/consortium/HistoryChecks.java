@@ -34,7 +34,7 @@ import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.internal.util.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.util.wire.HistoryEntryProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 
 /**

@@ -32,7 +32,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**

@@ -29,9 +29,9 @@ import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.sim.internal.actors.ClientRequestGenerator;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.internal.model.ModelPermits;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The parties and their clients from day to day. Every key that has ever existed goes on sending, permitted or not. */

@@ -25,7 +25,7 @@ import org.kingcobra.bft.internal.runtime.remote.LostGroup;
 import org.kingcobra.bft.internal.runtime.remote.PartyRecovery;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 
 /**

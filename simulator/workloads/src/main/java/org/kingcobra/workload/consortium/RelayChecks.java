@@ -27,7 +27,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 
 /** Relays one envelope with the shipped rules of both ends. The hostile replica gives false verdicts, and signs a false answer. */
 final class RelayChecks implements ReplicaKeys {

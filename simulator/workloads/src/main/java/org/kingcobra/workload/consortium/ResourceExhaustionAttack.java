@@ -34,7 +34,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.status.PartyUsage;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 
 /**
  * One party attacks each shared resource with a thousand keys, its own key and its replica. The models would repeat a

@@ -23,7 +23,7 @@ import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerService;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 
 /** The real ledger between two operations. */
 record LedgerView(GroupState state) {

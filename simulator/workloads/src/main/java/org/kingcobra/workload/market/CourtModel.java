@@ -60,7 +60,7 @@ import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.sim.check.InvariantId;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**

@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.check;
+package org.kingcobra.sim.internal.event;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;

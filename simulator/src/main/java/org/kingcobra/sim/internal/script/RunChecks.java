@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 
@@ -32,6 +32,8 @@ import org.kingcobra.sim.internal.event.SimEvent.ReplicaState;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.Suspected;
+import org.kingcobra.sim.internal.group.SimGroup;
+import org.kingcobra.sim.internal.group.SimReplica;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.model.ModelReleases;

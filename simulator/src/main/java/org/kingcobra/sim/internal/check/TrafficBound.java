@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.check;
 
 import static org.kingcobra.sim.check.InvariantId.BOUNDED_TRAFFIC;
 
@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.kernel.SimFrames;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

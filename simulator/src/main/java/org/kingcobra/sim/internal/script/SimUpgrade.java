@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
 
@@ -21,6 +21,8 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.SimEvent.VersionMissing;
+import org.kingcobra.sim.internal.group.RuntimeSignals;
+import org.kingcobra.sim.internal.group.SimGroup;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;

@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import static java.util.Objects.requireNonNull;
 
@@ -23,6 +23,7 @@ import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.group.SimGroup;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**

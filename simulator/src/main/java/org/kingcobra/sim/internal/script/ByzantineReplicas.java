@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -25,6 +25,7 @@ import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.byzantine.CollusionPlan;
 import org.kingcobra.sim.internal.byzantine.FalseAnswer;
+import org.kingcobra.sim.internal.group.SimGroup;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;

@@ -1,9 +1,11 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.sim.internal.byzantine.TwinScenario;
 import org.kingcobra.sim.internal.byzantine.TwinScenario.Round;
+import org.kingcobra.sim.internal.group.SimGroup;
+import org.kingcobra.sim.internal.group.SimReplica;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 

@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent.Signed;
+import org.kingcobra.sim.internal.group.SimGroup;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

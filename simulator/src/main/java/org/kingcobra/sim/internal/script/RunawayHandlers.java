@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import static org.kingcobra.sim.check.InvariantId.BREAKERS_ARE_AGREED;
 
@@ -29,6 +29,9 @@ import org.kingcobra.bft.status.Breaker;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.group.HandlerFaults;
+import org.kingcobra.sim.internal.group.SimGroup;
+import org.kingcobra.sim.internal.group.SimReplica;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;

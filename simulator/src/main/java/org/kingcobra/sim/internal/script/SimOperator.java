@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import static java.util.Objects.requireNonNull;
 
@@ -36,6 +36,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Reported;
+import org.kingcobra.sim.internal.group.SimGroup;
+import org.kingcobra.sim.internal.group.SimTransport;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 

@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.sim.check.InvariantId.BOUNDED_TRAFFIC;

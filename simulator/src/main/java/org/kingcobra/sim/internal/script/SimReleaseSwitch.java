@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import com.google.protobuf.ByteString;
 import java.util.BitSet;
@@ -20,6 +20,9 @@ import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.group.RuntimeSignals;
+import org.kingcobra.sim.internal.group.SimGroup;
+import org.kingcobra.sim.internal.group.SimReleases;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;

@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
@@ -23,6 +23,9 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.byzantine.TwinScenario;
 import org.kingcobra.sim.internal.event.SimEvent.CrashInjected;
 import org.kingcobra.sim.internal.event.SimEvent.Healed;
+import org.kingcobra.sim.internal.group.RuntimeSignals;
+import org.kingcobra.sim.internal.group.SimClient;
+import org.kingcobra.sim.internal.group.SimGroup;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;

@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import static org.kingcobra.sim.check.InvariantId.LEADER_SHARE;
 
@@ -16,6 +16,7 @@ import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.group.SimGroup;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.session.SpecialRun;
 import org.kingcobra.sim.random.RandomStream;

@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.kernel;
 
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
@@ -6,7 +6,6 @@ import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.util.wire.Lane;
-import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** How the real transport would send a message: on which connection, and in how many bytes. */
 final class SimFrames {

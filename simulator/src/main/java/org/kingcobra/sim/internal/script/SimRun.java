@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import static org.kingcobra.sim.check.InvariantId.LIVENESS;
 
@@ -11,8 +11,13 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
+import org.kingcobra.sim.internal.check.TrafficBound;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
+import org.kingcobra.sim.internal.group.ClientPace;
+import org.kingcobra.sim.internal.group.SimClient;
+import org.kingcobra.sim.internal.group.SimGroup;
+import org.kingcobra.sim.internal.group.SimReplica;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;

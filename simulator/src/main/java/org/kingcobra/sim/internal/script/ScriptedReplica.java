@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -18,6 +18,9 @@ import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.group.SimGroup;
+import org.kingcobra.sim.internal.group.SimHistory;
+import org.kingcobra.sim.internal.group.SimReplica;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 

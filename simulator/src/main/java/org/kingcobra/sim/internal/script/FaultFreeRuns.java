@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +9,7 @@ import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
+import org.kingcobra.sim.internal.group.CostModel;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;

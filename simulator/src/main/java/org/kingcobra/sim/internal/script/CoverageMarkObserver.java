@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import java.util.BitSet;
 import java.util.Map;
@@ -22,6 +22,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.internal.event.SimEvent.StateHashed;
 import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
+import org.kingcobra.sim.internal.group.SimGroup;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.report.Mark;
 

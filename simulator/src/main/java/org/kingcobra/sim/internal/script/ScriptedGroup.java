@@ -1,4 +1,4 @@
-package org.kingcobra.sim.internal.group;
+package org.kingcobra.sim.internal.script;
 
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
@@ -27,6 +27,10 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.EquivocationCheck;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.group.ClientPace;
+import org.kingcobra.sim.internal.group.GroupSetup;
+import org.kingcobra.sim.internal.group.SimGroup;
+import org.kingcobra.sim.internal.group.SimHistory;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
