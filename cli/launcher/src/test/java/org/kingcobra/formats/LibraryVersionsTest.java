@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,8 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.determinism.CheckedMounts;
+import org.kingcobra.bft.internal.execution.untyped.CheckedFactory;
 import org.kingcobra.bft.internal.request.CoreRequests;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.ClientSessionState;
@@ -203,7 +206,10 @@ class LibraryVersionsTest {
                     Carrier.class, (carrier, _) -> floorIn(carrier.body().getClient()));
             return service;
         });
-        return List.of(CapturedValuesTest.argumentsOf(typed), CapturedValuesTest.argumentsOf(parsing));
+        return Stream.of(typed, parsing)
+                .map(mount -> CheckedMounts.beforeStart(List.of(mount), /* isAlone= */ true).getFirst())
+                .map(checked -> CheckedFactory.of(checked).orElseThrow().arguments())
+                .toList();
     }
 
     private static long floorIn(ByteString bytes) {
