@@ -42,6 +42,11 @@
         </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
+            <artifactId>simulator-protocol</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
             <artifactId>simulator-workloads</artifactId>
             <version>${project.version}</version>
         </dependency>

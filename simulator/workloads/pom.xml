@@ -33,6 +33,11 @@
             <artifactId>simulator</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>simulator-protocol</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
             <groupId>jakarta.validation</groupId>
             <artifactId>jakarta.validation-api</artifactId>
         </dependency>

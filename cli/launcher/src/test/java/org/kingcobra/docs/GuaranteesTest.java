@@ -59,6 +59,7 @@ class GuaranteesTest {
                 "bft-core",
                 "mac-state",
                 "simulator",
+                "simulator/protocol",
                 "cli/server",
                 "simulator/workloads",
                 "bench",

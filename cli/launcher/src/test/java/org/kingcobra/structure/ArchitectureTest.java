@@ -12,6 +12,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -281,6 +282,31 @@ class ArchitectureTest {
             """)
     void packagesDoNotUseThoseAboveThem(String users, String used) {
         forbid(in(users), in(used));
+    }
+
+    /** The group knows no script and no check, and the checks see a group only through its events and views. */
+    @Test
+    void theSimulatorKeepsItsLayers() {
+        DescribedPredicate<JavaClass> api = in("sim sim.service sim.junit sim.jqwik");
+        forbid(in("sim.internal.group"), in("sim.internal.script sim.internal.check").or(api));
+        forbid(in("sim.internal.check"), in("sim.internal.script sim.internal.group").or(api));
+        forbid(in("sim.internal.script"), api);
+        forbid(api, in("sim.internal.group"));
+    }
+
+    /** Java's module system refuses two jars with the same package. */
+    @Test
+    void noPackageLiesInTwoModules() {
+        Map<String, Set<String>> origins = all.stream()
+                .collect(groupingBy(JavaClass::getPackageName, TreeMap::new, mapping(ArchitectureTest::originOf, toSet())));
+        origins.values().removeIf(found -> found.size() == 1);
+        assertEquals(Map.of(), origins);
+    }
+
+    /** The jar or folder of classes that holds a class. */
+    private static String originOf(JavaClass type) {
+        String file = type.getSource().orElseThrow().getUri().toString();
+        return file.substring(0, file.lastIndexOf(type.getPackageName().replace('.', '/')));
     }
 
     /** So the typed API is shown to suffice for real services. */

@@ -3,12 +3,14 @@ package org.kingcobra.sim.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.Fault;
@@ -16,9 +18,12 @@ import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.shrink.Shrinker;
+import org.kingcobra.sim.workload.StateMachineWorkload;
+import org.kingcobra.sim.workload.Workload;
 
 class ShrinkerTest {
     private static final int RUNS = 2_000;
+    private static final Workload WORKLOAD = new StateMachineWorkload("test", Counting::new, (_, _, _) -> ByteString.EMPTY);
 
     /** Fails if some replica crashes and some replica is Byzantine, at any time. */
     private static boolean fails(Scenario scenario) {
@@ -32,7 +37,7 @@ class ShrinkerTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void twoFaultsThatFailTogetherAreFoundAmongMany(long seed) {
-        Scenario failing = withBoth(Simulation.generate(seed, 7));
+        Scenario failing = withBoth(Simulation.generate(seed, 7, WORKLOAD));
         Scenario shrunk = Shrinker.shrink(failing, ShrinkerTest::fails, RUNS);
         assertEquals(2, shrunk.plan().faults().size(), () -> shrunk.plan().toString());
         assertTrue(fails(shrunk));
@@ -51,7 +56,7 @@ class ShrinkerTest {
     @Test
     void faultsBecomeShorterAndMilder() {
         Fault partition = new Fault.Partition(new TimeSpan(0, 1 << 20), List.of(List.of(0, 1), List.of(2, 3)));
-        Scenario failing = Simulation.generate(1, 4).with(FaultPlan.of(partition));
+        Scenario failing = Simulation.generate(1, 4, WORKLOAD).with(FaultPlan.of(partition));
         Scenario shrunk = Shrinker.shrink(failing, scenario -> cuts(scenario.plan(), 0, 3), RUNS);
         Fault.Partition left = (Fault.Partition) shrunk.plan().faults().get(0);
         assertEquals(List.of(List.of(0), List.of(3)), left.groups());
@@ -65,7 +70,7 @@ class ShrinkerTest {
 
     @Test
     void noMoreRunsAreSpentThanAllowedAndNoneTwice() {
-        Scenario failing = withBoth(Simulation.generate(1, 4));
+        Scenario failing = withBoth(Simulation.generate(1, 4, WORKLOAD));
         List<String> asked = new ArrayList<>();
         Shrinker.shrink(failing, scenario -> asked.add(scenario.toString()) && fails(scenario), 30);
         assertTrue(asked.size() <= 30, "asked " + asked.size() + " times");
@@ -74,7 +79,7 @@ class ShrinkerTest {
 
     @Test
     void aScenarioThatAlwaysFailsShrinksToNoFaults() {
-        Scenario shrunk = Shrinker.shrink(Simulation.generate(1, 4), scenario -> true, RUNS);
+        Scenario shrunk = Shrinker.shrink(Simulation.generate(1, 4, WORKLOAD), scenario -> true, RUNS);
         assertEquals(FaultPlan.EMPTY, shrunk.plan());
     }
 }

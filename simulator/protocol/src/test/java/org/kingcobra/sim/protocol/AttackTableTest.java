@@ -58,9 +58,9 @@ class AttackTableTest {
 
     @Test
     void everyAttackHasARowOverTlsAndItsTestsExist() throws IOException {
-        String page = Files.readString(Path.of("..", "docs/internals/attacks.md"));
+        String page = Files.readString(Path.of("../..", "docs/internals/attacks.md"));
         String tests =
-                Files.readString(Path.of("../bft-core/src/test/java/org/kingcobra/bft/attack/SocketAttacksIT.java"));
+                Files.readString(Path.of("../../bft-core/src/test/java/org/kingcobra/bft/attack/SocketAttacksIT.java"));
         Set<String> missing = new TreeSet<>(table().keySet());
         IntStream.rangeClosed(1, 13).forEach(number -> missing.add("A" + number));
 
@@ -78,7 +78,7 @@ class AttackTableTest {
 
     private static Map<String, String> table() throws IOException {
         TreeMap<String, String> rows = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("..", "docs/internals/attacks.md"))) {
+        for (String line : Files.readAllLines(Path.of("../..", "docs/internals/attacks.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 rows.put(row.group(1), row.group(2));

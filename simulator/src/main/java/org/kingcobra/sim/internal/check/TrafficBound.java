@@ -20,7 +20,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
  * bytes for each byte that is ordered or pending. Votes, heartbeats and leader changes have a budget. State transfer
  * and answers do not count, because their size depends on the service.
  */
-final class TrafficBound implements Observer {
+public final class TrafficBound implements Observer {
     /** The budgets are for each replica and peer. This one covers votes, digests and requests for a batch. */
     private static final long BATCH_BYTES = 2 << 10;
 
@@ -43,7 +43,7 @@ final class TrafficBound implements Observer {
     private long regency;
 
     /** @param untilMicros the end of the fault-free period */
-    TrafficBound(int replicas, int window, long untilMicros, Consumer<Violation> findings) {
+    public TrafficBound(int replicas, int window, long untilMicros, Consumer<Violation> findings) {
         this.replicas = replicas;
         this.window = window;
         this.untilMicros = untilMicros;
@@ -51,7 +51,7 @@ final class TrafficBound implements Observer {
     }
 
     /** The name of a message's type. */
-    static String kind(SimMessage message) {
+    public static String kind(SimMessage message) {
         return (message instanceof SimMessage.Ordering ordering ? ordering.message() : message)
                 .getClass()
                 .getSimpleName();

@@ -26,7 +26,7 @@ import org.kingcobra.sim.random.RandomStream;
  * Generates the core commands of Byzantine replicas and clients. From their first command on they see every vote, reply
  * and core command of the run, and may use it. Each signs with its own key only.
  */
-final class ByzantineCommandGenerator implements Observer {
+public final class ByzantineCommandGenerator implements Observer {
     private static final int COMMANDS_MAX = 3;
 
     private final SimGroup group;
@@ -70,7 +70,7 @@ final class ByzantineCommandGenerator implements Observer {
     }
 
     /** The operations of one envelope; none while all replicas are down. */
-    List<RequestedOperation> draw(Identity sender) {
+    public List<RequestedOperation> draw(Identity sender) {
         isWatching = true;
         List<RequestedOperation> operations = new ArrayList<>();
         group.progress().newestState(replicaId -> true).ifPresent(executor -> {
@@ -83,7 +83,7 @@ final class ByzantineCommandGenerator implements Observer {
     }
 
     /** An envelope of a replica. It mostly holds only the commands that a replica's key may sign, or none is ordered. */
-    Optional<ByteString> envelopeOf(Identity replica) {
+    public Optional<ByteString> envelopeOf(Identity replica) {
         boolean fitsRole = random.below(8) > 0;
         List<RequestedOperation> operations = draw(replica).stream()
                 .filter(operation -> !fitsRole || CoreModel.isOfReplicas(operation))

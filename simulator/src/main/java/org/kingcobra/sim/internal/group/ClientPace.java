@@ -11,16 +11,16 @@ import org.kingcobra.bft.internal.order.OrderSettings;
  * @param envelopesInFlight the most envelopes that it awaits at a time
  * @param instances the number of instances that send its envelopes
  */
-record ClientPace(long thinkMeanMicros, long retryMicros, long timeoutMicros, int envelopesInFlight, int instances) {
+public record ClientPace(long thinkMeanMicros, long retryMicros, long timeoutMicros, int envelopesInFlight, int instances) {
     /** A timeout beyond the end of any run. An operation that is unanswered at the end is a violation. */
     static final long NEVER_MICROS = Long.MAX_VALUE / 4;
 
     /** A timeout so short that the client limits, sheds and withdraws its calls under load. */
-    ClientPace withShortTimeout() {
+    public ClientPace withShortTimeout() {
         return new ClientPace(thinkMeanMicros, retryMicros, 2 * retryMicros, envelopesInFlight, instances);
     }
 
-    ClientPace withInstances(int other) {
+    public ClientPace withInstances(int other) {
         return new ClientPace(thinkMeanMicros, retryMicros, timeoutMicros, envelopesInFlight, other);
     }
 
@@ -30,7 +30,7 @@ record ClientPace(long thinkMeanMicros, long retryMicros, long timeoutMicros, in
     }
 
     /** A pace that leaves the group time to replace a leader before the client retries. */
-    static ClientPace of(long thinkMeanMicros, OrderSettings settings) {
+    public static ClientPace of(long thinkMeanMicros, OrderSettings settings) {
         long retryMicros = 2 * settings.leaderTimeoutMicros();
         return new ClientPace(thinkMeanMicros, retryMicros, NEVER_MICROS, 2, 1);
     }

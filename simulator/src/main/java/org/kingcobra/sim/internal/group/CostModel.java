@@ -21,9 +21,9 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
  * Charges one replica for its frames, bytes, signatures and metered work. The prices are those of one core with TLS and native
  * Ed25519. Everything is counted and nothing is timed, so a run is the same on every machine.
  */
-final class CostModel {
+public final class CostModel {
     /** One step of {@link WorkMeter}. */
-    static final long STEP_NANOS = 20;
+    public static final long STEP_NANOS = 20;
 
     /** Sender and receiver each pay for a frame and for its bytes. */
     private static final long FRAME_NANOS = 10_000;

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * The ages of the ECHOs that one replica has received. By them {@code no-needless-leader-change} and {@code full-terms}
  * judge a turn that was passed over.
  */
-final class EchoLog {
+public final class EchoLog {
     private static final int KEPT = 8;
     private static final int FAR_FACTOR = 3;
     private static final int MARGINS_PER_TIMEOUT = 32;
@@ -30,13 +30,13 @@ final class EchoLog {
     }
 
     /** Whether the peer itself has recently reported a sync time beyond the margin. */
-    boolean mayHaveSlowDisk(int peer, long leaderTimeoutMicros) {
+    public boolean mayHaveSlowDisk(int peer, long leaderTimeoutMicros) {
         EvictingQueue<Long> micros = fsyncLatencies.get(peer);
         return micros != null && Collections.max(micros) > leaderTimeoutMicros / MARGINS_PER_TIMEOUT;
     }
 
     /** Whether a recent ECHO of the peer was much slower than the fastest of all. No quorum is nearer than that one. */
-    boolean maySeemFar(int peer, long leaderTimeoutMicros) {
+    public boolean maySeemFar(int peer, long leaderTimeoutMicros) {
         EvictingQueue<Long> ages = latest.get(peer);
         return ages != null
                 && (Collections.max(ages) - leaderTimeoutMicros / MARGINS_PER_TIMEOUT) / FAR_FACTOR >= leastMicros;

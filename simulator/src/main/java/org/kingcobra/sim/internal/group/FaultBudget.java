@@ -11,7 +11,7 @@ import org.kingcobra.bft.model.Digest;
  * The replicas that count against f. A Byzantine replica counts for ever, unless a script ends its episode. An amnesiac replica counts until a new
  * incarnation is a member.
  */
-final class FaultBudget {
+public final class FaultBudget {
     private final BitSet byzantine = new BitSet();
     /** The Byzantine replicas that behave until the next episode. Their earlier messages may still arrive. */
     private final BitSet dormant = new BitSet();
@@ -32,23 +32,23 @@ final class FaultBudget {
     }
 
     /** Marks the replica as Byzantine. It counts against f, and no invariant judges it. */
-    void setByzantine(int replicaId) {
+    public void setByzantine(int replicaId) {
         byzantine.set(replicaId);
         dormant.clear(replicaId);
     }
 
-    void endEpisode() {
+    public void endEpisode() {
         dormant.or(byzantine);
     }
 
     /** The id has passed to a new member. */
-    void reset(int replicaId) {
+    public void reset(int replicaId) {
         byzantine.clear(replicaId);
         amnesiac.removeAll(replicaId);
         deceived.clear(replicaId);
     }
 
-    void forgets(int replicaId, Digest incarnation) {
+    public void forgets(int replicaId, Digest incarnation) {
         amnesiac.put(replicaId, incarnation);
     }
 
@@ -58,17 +58,17 @@ final class FaultBudget {
     }
 
     /** Whether the replica is bound by its earlier votes: it is honest, and its disk has lost nothing unnoticed. */
-    boolean isAccountable(int replicaId) {
+    public boolean isAccountable(int replicaId) {
         return !byzantine.get(replicaId) && !(deceived.get(replicaId) && isAmnesiac(replicaId));
     }
 
     /** Whether the replica misbehaves at any time of the run. No invariant applies to it. */
-    boolean isByzantine(int replicaId) {
+    public boolean isByzantine(int replicaId) {
         return byzantine.get(replicaId);
     }
 
     /** Whether the replica counts against f at present. */
-    boolean isFaulty(int replicaId) {
+    public boolean isFaulty(int replicaId) {
         return (byzantine.get(replicaId) && !dormant.get(replicaId)) || isAmnesiac(replicaId);
     }
 
@@ -85,7 +85,7 @@ final class FaultBudget {
         return false;
     }
 
-    int count(int replicas) {
+    public int count(int replicas) {
         int count = 0;
         for (int replicaId = 0; replicaId < replicas; replicaId++) {
             count += isFaulty(replicaId) ? 1 : 0;

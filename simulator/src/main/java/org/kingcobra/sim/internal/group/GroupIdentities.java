@@ -42,7 +42,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
 
 /** The keys of a simulated group's replicas, clients and authority, with its genesis, membership and limits. */
-final class GroupIdentities {
+public final class GroupIdentities {
     /** Small, so that every state has several pages. */
     private static final int PAGE_BYTES = 1024;
 
@@ -148,39 +148,39 @@ final class GroupIdentities {
         return keys.known(real);
     }
 
-    Keys keys() {
+    public Keys keys() {
         return keys;
     }
 
-    Genesis genesis() {
+    public Genesis genesis() {
         return genesis;
     }
 
-    Digest groupId() {
+    public Digest groupId() {
         return membership.group();
     }
 
-    Digest historyId() {
+    public Digest historyId() {
         return membership.historyId();
     }
 
-    Identity authority() {
+    public Identity authority() {
         return authority.get(0);
     }
 
     /** As many keys of the first authority as a change needs. */
-    List<Identity> approvers() {
+    public List<Identity> approvers() {
         return authority.subList(0, genesis.authorityThreshold());
     }
 
-    Identity newReplicaKey() {
+    public Identity newReplicaKey() {
         Identity identity = keys.identity("replica key " + replicaKeys.size());
         replicaKeys.add(identity.id());
         return identity;
     }
 
     /** The replica uses this key from its next start. */
-    void install(int replicaId, Identity identity) {
+    public void install(int replicaId, Identity identity) {
         replicas.set(replicaId, identity);
     }
 
@@ -200,20 +200,20 @@ final class GroupIdentities {
         skipped.putIfAbsent(ordered.id(), ordered.skipped());
     }
 
-    List<Integer> skipped(long membershipId) {
+    public List<Integer> skipped(long membershipId) {
         return skipped.getOrDefault(membershipId, List.of());
     }
 
     /** The first membership, with all configurations that any replica has reached. */
-    Membership membership() {
+    public Membership membership() {
         return membership;
     }
 
-    Identity replica(int replicaId) {
+    public Identity replica(int replicaId) {
         return replicas.get(replicaId);
     }
 
-    Identity client(int number) {
+    public Identity client(int number) {
         return clients.get(number);
     }
 
@@ -224,17 +224,17 @@ final class GroupIdentities {
     }
 
     /** Checks envelopes. The result is the same for all replicas, so they share it. */
-    CheckedEnvelopes envelopes() {
+    public CheckedEnvelopes envelopes() {
         return envelopes;
     }
 
     /** Decodes an envelope that must be valid. */
-    Envelope read(ByteString envelope) {
+    public Envelope read(ByteString envelope) {
         return envelopes.check(envelope).toOptional().orElseThrow();
     }
 
     /** A replica's envelope with one core command. */
-    ByteString sign(int replicaId, long operation, ByteString command) {
+    public ByteString sign(int replicaId, long operation, ByteString command) {
         return new EnvelopeSigner(groupId(), replica(replicaId))
                 .sign(operation, operation, List.of(new RequestedOperation(CoreRequests.TAG, command)));
     }
@@ -244,16 +244,16 @@ final class GroupIdentities {
         return digests.computeIfAbsent(envelope, Digest::of);
     }
 
-    ExecutionLimits rules() {
+    public ExecutionLimits rules() {
         return rules;
     }
 
-    boolean proves(Evidence evidence) {
+    public boolean proves(Evidence evidence) {
         return EvidenceCheck.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys));
     }
 
     /** Whether the replica has signed the answer. */
-    boolean isSignedBy(int replica, SignedReply reply) {
+    public boolean isSignedBy(int replica, SignedReply reply) {
         return SignedReplies.verify(reply, groupId(), membership.chain().newest(), keys)
                 .toOptional()
                 .filter(signed -> signed.replica() == replica)
@@ -264,7 +264,7 @@ final class GroupIdentities {
      * The envelope, if a replica's key has signed it. Correct replicas sign only core commands; faulty ones sign
      * anything.
      */
-    Optional<Envelope> signedByReplica(ByteString bytes) {
+    public Optional<Envelope> signedByReplica(ByteString bytes) {
         return envelopes.check(bytes).toOptional().filter(envelope -> replicaKeys.contains(envelope.client()));
     }
 }

@@ -18,7 +18,7 @@ import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
 
 /** How far the honest replicas of a group have come. Clients and operators act on this knowledge. */
-final class GroupProgress implements Observer {
+public final class GroupProgress implements Observer {
     private final List<SimReplica> replicas;
     private final FaultBudget faulty;
     private final ListMultimap<String, ByteString> publishedEvents = ArrayListMultimap.create();
@@ -47,12 +47,12 @@ final class GroupProgress implements Observer {
     }
 
     /** The last sequence that any correct replica has ever executed. */
-    long highestExecuted() {
+    public long highestExecuted() {
         return highestExecuted;
     }
 
     /** The latest agreed time that a correct replica has reached. */
-    long agreedTimeMicros() {
+    public long agreedTimeMicros() {
         return agreedMicros;
     }
 
@@ -62,7 +62,7 @@ final class GroupProgress implements Observer {
     }
 
     /** The most advanced state among some replicas; empty if they are all down. */
-    Optional<BatchExecutor> newestState(IntPredicate isIncluded) {
+    public Optional<BatchExecutor> newestState(IntPredicate isIncluded) {
         return IntStream.range(0, replicas.size())
                 .filter(isIncluded)
                 .mapToObj(replicaId -> replicas.get(replicaId).executor())
@@ -71,7 +71,7 @@ final class GroupProgress implements Observer {
     }
 
     /** The first operation number that all correct replicas accept from a client with nothing in flight. */
-    long freshOperation(ClientId client) {
+    public long freshOperation(ClientId client) {
         long fresh = 1;
         for (int replicaId = 0; replicaId < replicas.size(); replicaId++) {
             if (!faulty.isFaulty(replicaId)) {

@@ -21,9 +21,9 @@ import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** The record of a run. It passes events to the observers, and keeps the trace hash and the violations. */
-final class RunLog {
+public final class RunLog {
     /** A broken group may never come to rest. For example, it may convict each new leader at once. */
-    static final long EVENTS_AFTER_VIOLATION_MAX = 1_000_000;
+    public static final long EVENTS_AFTER_VIOLATION_MAX = 1_000_000;
 
     private final EventQueue queue;
     private final Digest.Hasher trace = Digest.hasher();
@@ -35,12 +35,12 @@ final class RunLog {
         this.queue = queue;
     }
 
-    void observe(Observer observer) {
+    public void observe(Observer observer) {
         observers.add(observer);
     }
 
     /** Adds the event to the trace, if its kind belongs there, and passes it to all observers. */
-    void publish(SimEvent event) {
+    public void publish(SimEvent event) {
         trace(event);
         for (Observer observer : observers) {
             observer.on(event);
@@ -105,7 +105,7 @@ final class RunLog {
     }
 
     /** Reports a violation that happens now, and concerns no single batch. */
-    void violate(InvariantId invariant, int node, String what) {
+    public void violate(InvariantId invariant, int node, String what) {
         violate(new Violation(invariant, queue.nowMicros(), node, 0, what));
     }
 
@@ -113,7 +113,7 @@ final class RunLog {
      * Records a violation, and limits the rest of the run. After that limit, a violation would only reflect the missing
      * events. The text is not hashed, because parts of it may depend on the JVM.
      */
-    void violate(Violation violation) {
+    public void violate(Violation violation) {
         if (queue.hasEnded()) {
             return;
         }
@@ -123,12 +123,12 @@ final class RunLog {
         trace.addSized(ByteString.copyFromUtf8(violation.invariant().name()));
     }
 
-    List<Violation> violations() {
+    public List<Violation> violations() {
         return violations;
     }
 
     /** The hash of the whole trace. Call it once, at the end. */
-    Digest traceHash() {
+    public Digest traceHash() {
         return trace.digest();
     }
 

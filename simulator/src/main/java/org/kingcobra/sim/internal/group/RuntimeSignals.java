@@ -7,39 +7,39 @@ import org.kingcobra.sim.internal.event.SimEvent.LinkClosed;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The signals that the runtime gives a replica besides messages: closed links and planned stops. */
-final class RuntimeSignals {
+public final class RuntimeSignals {
     /** How often in a leader timeout a stopping runtime polls whether its replica has handed over. */
     private static final int POLLS = 100;
 
     private final SimGroup group;
     private final RandomStream random;
 
-    RuntimeSignals(SimGroup group) {
+    public RuntimeSignals(SimGroup group) {
         this.group = group;
         this.random = group.random("shell hints");
     }
 
     /** A killed process closes its links. A host that loses power does not. */
-    void crashed(int replicaId) {
+    public void crashed(int replicaId) {
         if (random.below(2) == 0) {
             closeLinksOf(replicaId);
         }
     }
 
-    void closeLinksOf(int peer) {
+    public void closeLinksOf(int peer) {
         IntStream.range(0, group.replicaCount()).forEach(replicaId -> close(replicaId, peer));
         group.clients().all().forEach(client -> client.unlinked(peer));
     }
 
     /** The replica sees its link to the peer close. The peer may be running. */
-    void close(int replicaId, int peer) {
+    public void close(int replicaId, int peer) {
         if (isWatched(replicaId, peer)) {
             group.log().publish(new LinkClosed(group.nowMicros(), replicaId, peer));
             group.replica(replicaId).handle((node, now) -> node.unlinked(peer, now));
         }
     }
 
-    void open(int replicaId, int peer) {
+    public void open(int replicaId, int peer) {
         if (isWatched(replicaId, peer)) {
             group.replica(replicaId).handle((node, now) -> node.linked(peer, now));
         }
@@ -50,7 +50,7 @@ final class RuntimeSignals {
     }
 
     /** Runs the stop once the replica has handed over, or after a leader timeout. */
-    void handOver(int replicaId, Runnable stop) {
+    public void handOver(int replicaId, Runnable stop) {
         group.replica(replicaId).handle(ReplicaNode::handOver);
         awaitHandover(replicaId, stop, POLLS);
     }

@@ -53,7 +53,7 @@ import org.kingcobra.sim.report.Mark;
  * A client in a simulation, in virtual time. It sends its actor's operations through one or more instances of the
  * {@link ClientCore} that the library ships. The instances share the client's key and its node of the network.
  */
-final class SimClient {
+public final class SimClient {
 
     /**
      * The client's identity and program.
@@ -76,7 +76,7 @@ final class SimClient {
     private static final int ONE_IN_WITHDRAWALS = 8;
 
     private static final int ENVELOPE_OPERATIONS_MAX = 1_024;
-    static final int ENVELOPE_BYTES_MAX = 256 << 10;
+    public static final int ENVELOPE_BYTES_MAX = 256 << 10;
 
     /** The operations that the actor has sent together, with the replies so far. */
     private static final class Question {
@@ -264,11 +264,11 @@ final class SimClient {
         }
     }
 
-    Configuration configuration() {
+    public Configuration configuration() {
         return chain.newest();
     }
 
-    int node() {
+    public int node() {
         return role.node();
     }
 
@@ -292,12 +292,12 @@ final class SimClient {
     }
 
     /** Whether the run need not wait for this client. */
-    boolean isDone() {
+    public boolean isDone() {
         return !honest || (role.actor().isDone() && questions.isEmpty() && reading.isEmpty());
     }
 
     /** The first operation that it waits for, if it does. */
-    Optional<Unanswered> unanswered() {
+    public Optional<Unanswered> unanswered() {
         if (isDone()) {
             return Optional.empty();
         }
@@ -317,7 +317,7 @@ final class SimClient {
         }
     }
 
-    boolean setsUp() {
+    public boolean setsUp() {
         return role.actor().setsUp();
     }
 
@@ -327,14 +327,14 @@ final class SimClient {
     }
 
     /** Marks the client as Byzantine, so that the run does not wait for it. Call it before the client starts. */
-    void turnDishonest() {
+    public void turnDishonest() {
         honest = false;
         role.actor().turnsDishonest();
         onDone.run();
     }
 
     /** Begins a kind of misbehavior, or ends it if the argument is empty. */
-    void misbehave(Optional<ClientFaultKind> how) {
+    public void misbehave(Optional<ClientFaultKind> how) {
         check(!honest, "client %s is honest", role.node());
         byzantine.begin(how);
         start();

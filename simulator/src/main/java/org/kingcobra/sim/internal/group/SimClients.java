@@ -11,7 +11,7 @@ import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The clients of a simulated group. Their nodes follow those of the replicas. */
-final class SimClients {
+public final class SimClients {
     private static final long SET_UP_POLL_MICROS = 20_000;
 
     private final List<SimClient> clients = new ArrayList<>();
@@ -55,7 +55,7 @@ final class SimClients {
         }
     }
 
-    List<SimClient> all() {
+    public List<SimClient> all() {
         return clients;
     }
 
@@ -63,12 +63,12 @@ final class SimClients {
         return Optional.ofNullable(nodes.get(client));
     }
 
-    boolean areDone() {
+    public boolean areDone() {
         return notDone.isEmpty();
     }
 
     /** Lets the first honest client send a final request. */
-    void sendFinalRequest() {
+    public void sendFinalRequest() {
         for (SimClient client : clients) {
             client.askOnceMore();
             if (!client.isDone()) {

@@ -21,7 +21,7 @@ import org.kingcobra.sim.scenario.Geography;
  * order. The busy ones share the rates of their hosts with max-min fairness, so no frame waits for one on another
  * connection.
  */
-final class SimConnections implements SimNetwork.Carrier<SimMessage> {
+public final class SimConnections implements SimNetwork.Carrier<SimMessage> {
     /** Sizes are in millionths of a bit, so that bits per second times microseconds is exact. */
     private static final long MICROBITS_PER_BYTE = 8_000_000;
 
@@ -129,7 +129,7 @@ final class SimConnections implements SimNetwork.Carrier<SimMessage> {
     }
 
     /** A time that distance and queues have not exceeded for any frame so far; 0 without a geography. */
-    long transitMicrosMax() {
+    public long transitMicrosMax() {
         busy.forEach(flow -> noteWait(flow.frames.element()));
         return geography.roundTripMicrosMax() / 2 + waitMicrosMax;
     }

@@ -21,16 +21,16 @@ import org.kingcobra.sim.workload.Workload;
  * <p>This class assembles the parts of the group, and advances their time. Scripts act through {@link #machines} and
  * {@link #network}, and checks listen to the {@link #log}.
  */
-final class SimGroup {
+public final class SimGroup {
     /** The size, workload and settings of a group. */
-    record Shape(
+    public record Shape(
             int replicas,
             Workload workload,
             Size size,
             ClientPace pace,
             OrderSettings settings,
             Deployment deployment) {
-        Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings) {
+        public Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings) {
             this(replicas, workload, workload.sizeFor(Size.DEFAULT), pace, settings, Deployment.PLAIN);
         }
     }
@@ -54,12 +54,12 @@ final class SimGroup {
     private final Session session;
     private final SimServices services;
 
-    SimGroup(long seed, Shape shape) {
+    public SimGroup(long seed, Shape shape) {
         this(seed, shape, Optional.empty());
     }
 
     /** @param setup without one, the keys and the genesis are generated from the seed */
-    SimGroup(long seed, Shape shape, Optional<GroupSetup> setup) {
+    public SimGroup(long seed, Shape shape, Optional<GroupSetup> setup) {
         this.seed = seed;
         this.shape = shape;
         this.setup = setup;
@@ -84,19 +84,19 @@ final class SimGroup {
         }
     }
 
-    void start() {
+    public void start() {
         machines.start();
         clients.start(this);
     }
 
     /** Starts all nodes, and runs until all clients are done or the time is reached. Returns whether they are done. */
-    boolean run(long untilMicros) {
+    public boolean run(long untilMicros) {
         start();
         return runOn(untilMicros);
     }
 
     /** As {@link #run}, for a group that has started. */
-    boolean runOn(long untilMicros) {
+    public boolean runOn(long untilMicros) {
         boolean more = true;
         while (more && !clients.areDone()) {
             more = queue.runNext(untilMicros);
@@ -105,7 +105,7 @@ final class SimGroup {
     }
 
     /** Runs until this virtual time, whether or not the clients are done. */
-    void settle(long untilMicros) {
+    public void settle(long untilMicros) {
         boolean more = true;
         while (more) {
             more = queue.runNext(untilMicros);
@@ -118,104 +118,104 @@ final class SimGroup {
     }
 
     /** Ends the run, and closes its state machines. */
-    void close() {
+    public void close() {
         services.close();
         session.close();
     }
 
-    long nowMicros() {
+    public long nowMicros() {
         return queue.nowMicros();
     }
 
-    void after(long delayMicros, Runnable action) {
+    public void after(long delayMicros, Runnable action) {
         queue.after(delayMicros, action);
     }
 
-    long events() {
+    public long events() {
         return queue.ran();
     }
 
-    RandomStream random(String name) {
+    public RandomStream random(String name) {
         return RandomStream.named(seed, name);
     }
 
-    int replicaCount() {
+    public int replicaCount() {
         return shape.replicas();
     }
 
-    boolean isReplica(int node) {
+    public boolean isReplica(int node) {
         return node < shape.replicas();
     }
 
-    OrderSettings settings() {
+    public OrderSettings settings() {
         return shape.settings();
     }
 
-    Deployment deployment() {
+    public Deployment deployment() {
         return shape.deployment();
     }
 
-    Workload workload() {
+    public Workload workload() {
         return shape.workload();
     }
 
-    Session session() {
+    public Session session() {
         return session;
     }
 
-    GroupIdentities identities() {
+    public GroupIdentities identities() {
         return identities;
     }
 
-    SimReplica replica(int replicaId) {
+    public SimReplica replica(int replicaId) {
         return replicas.get(replicaId);
     }
 
-    SimNetwork<SimMessage> network() {
+    public SimNetwork<SimMessage> network() {
         return network;
     }
 
-    SimMachines machines() {
+    public SimMachines machines() {
         return machines;
     }
 
-    SimReleases releases() {
+    public SimReleases releases() {
         return releases;
     }
 
-    FaultBudget faultBudget() {
+    public FaultBudget faultBudget() {
         return faulty;
     }
 
-    ByzantineCommandGenerator rogueCommands() {
+    public ByzantineCommandGenerator rogueCommands() {
         return rogueCommands;
     }
 
-    Marks marks() {
+    public Marks marks() {
         return marks;
     }
 
-    Optional<GroupSetup> setup() {
+    public Optional<GroupSetup> setup() {
         return setup;
     }
 
-    SimClients clients() {
+    public SimClients clients() {
         return clients;
     }
 
-    SimTransport transport() {
+    public SimTransport transport() {
         return transport;
     }
 
-    SimServices services() {
+    public SimServices services() {
         return services;
     }
 
-    GroupProgress progress() {
+    public GroupProgress progress() {
         return progress;
     }
 
-    RunLog log() {
+    public RunLog log() {
         return log;
     }
 }

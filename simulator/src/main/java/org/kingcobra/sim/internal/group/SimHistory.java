@@ -46,7 +46,7 @@ public final class SimHistory {
     private long certified;
     private long lacking;
 
-    SimHistory(SimGroup group, int replicaId, Path folder, Peers peers) {
+    public SimHistory(SimGroup group, int replicaId, Path folder, Peers peers) {
         this.group = group;
         this.replicaId = replicaId;
         this.folder = folder;
@@ -78,7 +78,7 @@ public final class SimHistory {
         return upkeep().attest(-1, batch, group.identities().replica(replicaId));
     }
 
-    HistoryUpkeep upkeep() {
+    public HistoryUpkeep upkeep() {
         return requireNonNull(upkeep);
     }
 
@@ -117,7 +117,7 @@ public final class SimHistory {
     }
 
     /** Whether the archive has the newest checkpoint that was due up to this state. */
-    boolean hasCheckpointOf(GroupState state) {
+    public boolean hasCheckpointOf(GroupState state) {
         return certified
                 >= Math.max(
                         state.newestMembership().configuredAt() - 1,

@@ -25,7 +25,7 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.report.Mark;
 
 /** The machines of a group's replicas. This class switches them on and off, and starts, guards and ends their processes. */
-final class SimMachines {
+public final class SimMachines {
     /** A start after damage finds all of it, and no plan damages a disk this often. */
     private static final int REBOOTS_MAX = 32;
 
@@ -54,7 +54,7 @@ final class SimMachines {
     }
 
     /** A disk that is prepared for a replica's first start. */
-    SimDisk newDisk(String name) {
+    public SimDisk newDisk(String name) {
         SimDisk disk = new SimDisk(queue, group.random(name));
         FirstBoot.init(disk);
         disk.settle();
@@ -70,7 +70,7 @@ final class SimMachines {
         return handlerFaults;
     }
 
-    void setHandlerFaults(HandlerFaults faults) {
+    public void setHandlerFaults(HandlerFaults faults) {
         handlerFaults = faults;
     }
 
@@ -85,35 +85,35 @@ final class SimMachines {
         }
     }
 
-    boolean isOn(int replicaId) {
+    public boolean isOn(int replicaId) {
         return !off.get(replicaId);
     }
 
-    void switchOn(int replicaId, DiskOutcome found) {
+    public void switchOn(int replicaId, DiskOutcome found) {
         off.clear(replicaId);
         restart(replicaId, found);
     }
 
     /** No fault starts the machine again. */
-    void switchOff(int replicaId) {
+    public void switchOff(int replicaId) {
         off.set(replicaId);
         crash(replicaId);
     }
 
     /** As {@link #switchOff}, and the peers see their links close. */
-    void kill(int replicaId) {
+    public void kill(int replicaId) {
         switchOff(replicaId);
         signals.closeLinksOf(replicaId);
     }
 
     /** Starts a replica with its folder as it is, as soon as its machine is not paused. */
-    void startReplica(int replicaId) {
+    public void startReplica(int replicaId) {
         group.replica(replicaId).clock().run(() -> guard(replicaId, group.replica(replicaId), group.replica(replicaId)::start));
     }
 
     /** Runs an action of a replica. Any exception stops that replica, and does not reach the caller. */
     @SuppressWarnings("IllegalCatch") // Any exception stops only that replica, and the run must continue.
-    void guard(int replicaId, SimReplica replica, Runnable action) {
+    public void guard(int replicaId, SimReplica replica, Runnable action) {
         try {
             action.run();
         } catch (LostPageException lost) {
@@ -167,7 +167,7 @@ final class SimMachines {
         group.log().publish(new Failed(group.nowMicros(), replicaId, bug));
     }
 
-    void crash(int replicaId) {
+    public void crash(int replicaId) {
         if (!group.replica(replicaId).isCrashed()) {
             boots.ifPresent(polled -> polled.crashed(replicaId));
             group.transport().connections().close(replicaId);
@@ -214,7 +214,7 @@ final class SimMachines {
      * Restarts a crashed replica from its disk. If it may have lost votes, it counts against f until a new incarnation
      * is a durable member. Without durable votes it counts from its crash on.
      */
-    void restart(int replicaId, DiskOutcome found) {
+    public void restart(int replicaId, DiskOutcome found) {
         if (!group.replica(replicaId).isCrashed() || !isOn(replicaId)) {
             return;
         }
@@ -232,12 +232,12 @@ final class SimMachines {
     }
 
     /** The replica counts against f until a new incarnation is a durable member. */
-    void setAmnesiac(int replicaId) {
+    public void setAmnesiac(int replicaId) {
         group.faultBudget().forgets(replicaId, group.replica(replicaId).latestIncarnation());
     }
 
     /** From now on, some installs of a state take several leader timeouts. Such a replica is as absent as a paused one. */
-    void slowDownInstalls() {
+    public void slowDownInstalls() {
         hasSlowInstalls = true;
     }
 

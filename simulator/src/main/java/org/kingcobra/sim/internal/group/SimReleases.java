@@ -39,9 +39,9 @@ import org.kingcobra.sim.report.Mark;
  * <p>It checks a part of {@code release-switch}: a refused start changes no file, and the new release opens an old folder only
  * after the group has reached the switch.
  */
-final class SimReleases {
+public final class SimReleases {
     /** The Java release of all replicas. */
-    static final int JAVA = 25;
+    public static final int JAVA = 25;
 
     private final SimGroup group;
     private final boolean isSwitched;
@@ -58,44 +58,44 @@ final class SimReleases {
     }
 
     /** Whether this run has a switch. */
-    boolean isSwitched() {
+    public boolean isSwitched() {
         return isSwitched;
     }
 
-    int first() {
+    public int first() {
         return first;
     }
 
-    int next() {
+    public int next() {
         return Math.max(first + 1, Release.NUMBER);
     }
 
     /** The release of the replica's next start. */
-    int installed(int replicaId) {
+    public int installed(int replicaId) {
         return upgraded.get(replicaId) ? next() : first;
     }
 
-    void install(int replicaId, int release) {
+    public void install(int replicaId, int release) {
         upgraded.set(replicaId, release > first);
     }
 
     /** Whether the replica's last process has stopped for the switch. */
-    boolean hasHalted(int replicaId) {
+    public boolean hasHalted(int replicaId) {
         return halted.get(replicaId);
     }
 
     /** Whether the replica's last start was refused. */
-    boolean wasRefused(int replicaId) {
+    public boolean wasRefused(int replicaId) {
         return refused.get(replicaId);
     }
 
     /** The last batch of the first release; {@link Long#MAX_VALUE} until an honest replica has executed it. */
-    long switchedAt() {
+    public long switchedAt() {
         return switchedAt;
     }
 
     /** Follows the batches of honest replicas. */
-    void executed(BatchExecutor executor) {
+    public void executed(BatchExecutor executor) {
         if (!executor.ownPlatform().runs(executor.nextPlatform())) {
             switchedAt = Math.min(switchedAt, executor.state().sequence());
         }
@@ -107,7 +107,7 @@ final class SimReleases {
                 : options;
     }
 
-    ModelReleases model() {
+    public ModelReleases model() {
         return isSwitched ? new ModelReleases(first, this::servicesOf) : ModelReleases.PLAIN;
     }
 
@@ -134,7 +134,7 @@ final class SimReleases {
     }
 
     /** The contents of a replica's log, as the release that has written it reads them. */
-    RecoveryResult inspect(int replicaId) {
+    public RecoveryResult inspect(int replicaId) {
         SimDisk disk = group.replica(replicaId).disk();
         int writer = isSwitched ? LogSalvage.lastRelease(disk).orElse(first) : first;
         ByteString owner = group.replica(replicaId).logOwner();

@@ -77,7 +77,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 
 /** One replica in a simulation: the one that production runs, on simulated links and time. */
-final class SimReplica {
+public final class SimReplica {
     /** Small, so that every state has several chunks. */
     private static final TransferSettings TRANSFER = new TransferSettings(256, 100_000, 4);
 
@@ -93,7 +93,7 @@ final class SimReplica {
 
     /** The destination of its messages to replicas: the network, or the router of a twin. */
     @FunctionalInterface
-    interface Outbox {
+    public interface Outbox {
         void send(int to, SimMessage message);
     }
 
@@ -171,24 +171,24 @@ final class SimReplica {
     }
 
     /** A second replica with the same id, key and clock, and a disk of its own. */
-    SimReplica twin() {
+    public SimReplica twin() {
         return new SimReplica(group, replicaId, clock, group.machines().newDisk("twin disk " + replicaId), echoes, nonces);
     }
 
-    SimClock clock() {
+    public SimClock clock() {
         return clock;
     }
 
-    SimDisk disk() {
+    public SimDisk disk() {
         return disk;
     }
 
-    EchoLog echoes() {
+    public EchoLog echoes() {
         return echoes;
     }
 
     /** From its next start, the replica knows these configurations and keeps a history. */
-    void install(ConfigurationChain chain, SimHistory archive) {
+    public void install(ConfigurationChain chain, SimHistory archive) {
         firstChain = chain;
         history = Optional.of(archive);
     }
@@ -252,7 +252,7 @@ final class SimReplica {
         }
     }
 
-    ReplicaNode node() {
+    public ReplicaNode node() {
         return node.orElseThrow();
     }
 
@@ -266,16 +266,16 @@ final class SimReplica {
         group.transport().send(replicaId, to, message);
     }
 
-    void speakThrough(Outbox other) {
+    public void speakThrough(Outbox other) {
         outbox = other;
     }
 
-    boolean isCrashed() {
+    public boolean isCrashed() {
         return node.isEmpty();
     }
 
     /** Ends the process. The replica receives and sends nothing until it starts again. */
-    void crash() {
+    public void crash() {
         history.ifPresent(SimHistory::close);
         node = Optional.empty();
         runs++;
@@ -292,7 +292,7 @@ final class SimReplica {
     }
 
     /** Starts from the disk. The replica stays down if the disk is too full for the first record. */
-    void start() {
+    public void start() {
         start(Optional.empty());
     }
 
@@ -342,7 +342,7 @@ final class SimReplica {
     }
 
     /** The release of KingCobra that it has started last. */
-    int release() {
+    public int release() {
         return release;
     }
 
@@ -355,12 +355,12 @@ final class SimReplica {
     }
 
     /** Queues an input from the runtime, which gets the time of the replica's clock. */
-    void handle(ObjLongConsumer<ReplicaNode> input) {
+    public void handle(ObjLongConsumer<ReplicaNode> input) {
         offer(() -> input.accept(node(), clock.nowMicros()));
     }
 
     /** Queues an input for the replica's thread. It is lost if the replica is down, or crashes first. */
-    void offer(Runnable input) {
+    public void offer(Runnable input) {
         if (node.isPresent()) {
             loop.offer(input);
         }
@@ -381,7 +381,7 @@ final class SimReplica {
     }
 
     /** Whether the replica runs and its votes count. */
-    boolean takesPart() {
+    public boolean takesPart() {
         return node.filter(ReplicaNode::takesPart).isPresent();
     }
 
@@ -389,12 +389,12 @@ final class SimReplica {
         return node.filter(running -> running.hasForgotten(vote)).isPresent();
     }
 
-    boolean isStandingBy() {
+    public boolean isStandingBy() {
         return node.filter(ReplicaNode::isStandingBy).isPresent();
     }
 
     /** Whether the replica has noticed its amnesia, and has become a member again. */
-    boolean hasRejoined() {
+    public boolean hasRejoined() {
         return node.filter(running -> running.isLaterIncarnation() && running.takesPart())
                 .isPresent();
     }
@@ -412,19 +412,19 @@ final class SimReplica {
     }
 
     /** The replica's executor; empty while it is down. */
-    Optional<BatchExecutor> executor() {
+    public Optional<BatchExecutor> executor() {
         return node.map(ReplicaNode::executor);
     }
 
-    boolean hasAllPages() {
+    public boolean hasAllPages() {
         return node.filter(ReplicaNode::hasAllPages).isPresent();
     }
 
-    long executed() {
+    public long executed() {
         return node.map(running -> running.executor().state().sequence()).orElse(0L);
     }
 
-    Digest chainHead() {
+    public Digest chainHead() {
         return node.map(running -> running.executor().state().chainHead()).orElse(Digest.ZERO);
     }
 
@@ -434,27 +434,27 @@ final class SimReplica {
     }
 
     /** The replica's use of memory; empty while it is down. */
-    Optional<ResourceUsage> usage() {
+    public Optional<ResourceUsage> usage() {
         return node.map(ReplicaNode::holdings);
     }
 
     /** Whether the replica handles messages. It does not while it is down or its disk is full. */
-    boolean hears() {
+    public boolean hears() {
         return order().isPresent();
     }
 
     /** The replica's regency, as its slot 0; empty while it is down. */
-    Optional<Slot> regency() {
+    public Optional<Slot> regency() {
         return node.map(ReplicaNode::regency);
     }
 
     /** The replica's ordering protocol, for inspection; empty while it is down or its disk is full. */
-    Optional<OrderingReplica> order() {
+    public Optional<OrderingReplica> order() {
         return node.flatMap(ReplicaNode::order);
     }
 
     /** Whether the replica has nothing of an envelope left to execute. It is true while the replica is down. */
-    boolean isSpent(ByteString envelope) {
+    public boolean isSpent(ByteString envelope) {
         return node.isEmpty() || validation.isSpent(envelope, group.identities().digest(envelope));
     }
 
@@ -464,7 +464,7 @@ final class SimReplica {
     }
 
     /** To be called in an {@linkplain #offer input}. */
-    void receive(int from, SimMessage message) {
+    public void receive(int from, SimMessage message) {
         if (node.isEmpty()) {
             return; // Admitting the link has sent a message, at which a planned crash was due.
         }
@@ -555,13 +555,13 @@ final class SimReplica {
     }
 
     /** Answers the authority at once, because a backup blocks while it asks. */
-    BackupResponse.Builder answerBackup(ClientId key, BackupRequest request) {
+    public BackupResponse.Builder answerBackup(ClientId key, BackupRequest request) {
         BackupResponse.Builder response = node().answerBackup(-1, key, request, clock.nowMicros());
         wakeLater(); // Otherwise the idle time counts as a pause, and renews no quota.
         return response;
     }
 
-    Optional<ConfigurationChain> configurations() {
+    public Optional<ConfigurationChain> configurations() {
         return node.map(ReplicaNode::configurations);
     }
 

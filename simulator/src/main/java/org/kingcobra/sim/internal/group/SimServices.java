@@ -14,7 +14,7 @@ import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.workload.Workload;
 
 /** The services that are installed on a group's replicas, and the executors that run them. */
-final class SimServices {
+public final class SimServices {
     private final SimGroup group;
     private final Setting setting;
     private final BitSet upgraded = new BitSet();
@@ -27,11 +27,11 @@ final class SimServices {
     }
 
     /** Whether the replica's next start runs the newest release of the services. */
-    boolean isUpgraded(int replicaId) {
+    public boolean isUpgraded(int replicaId) {
         return upgraded.get(replicaId);
     }
 
-    void setUpgraded(int replicaId, boolean isSo) {
+    public void setUpgraded(int replicaId, boolean isSo) {
         upgraded.set(replicaId, isSo);
     }
 
@@ -39,7 +39,7 @@ final class SimServices {
      * Sets the workload from which each replica takes its mounts. The function is called at each start, and may load the
      * classes again. If its result is empty, the replica uses the group's own workload.
      */
-    void takeMountsFrom(IntFunction<Optional<Workload>> workloads) {
+    public void takeMountsFrom(IntFunction<Optional<Workload>> workloads) {
         copies = workloads;
     }
 
@@ -54,7 +54,7 @@ final class SimServices {
     }
 
     /** The options that all executors of this group share. */
-    ExecutorOptions.Builder executorOptions() {
+    public ExecutorOptions.Builder executorOptions() {
         ExecutorOptions.Builder options = group.workload().isUpgraded() || group.releases().isSwitched()
                 ? ExecutorOptions.upgradable(group.identities().rules())
                 : ExecutorOptions.preset(group.identities().rules());
@@ -68,7 +68,7 @@ final class SimServices {
         return machineHosts.getLast();
     }
 
-    BatchExecutor newExecutor(List<Mount> mounts, ExecutorOptions.Builder options) {
+    public BatchExecutor newExecutor(List<Mount> mounts, ExecutorOptions.Builder options) {
         return setting.newExecutor(group.identities().envelopes().decided(), mounts, options);
     }
 

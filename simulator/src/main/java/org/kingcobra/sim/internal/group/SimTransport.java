@@ -13,9 +13,9 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
 /** The transports of a group's nodes. They decide which messages enter the network, and which ones reach a replica. */
-final class SimTransport {
+public final class SimTransport {
     /** No dial to this address arrives. */
-    static final String WRONG_ADDRESS = "wrong:1";
+    public static final String WRONG_ADDRESS = "wrong:1";
 
     private final SimGroup group;
     private final SimConnections connections;
@@ -40,16 +40,16 @@ final class SimTransport {
         group.network().attach((from, message) -> group.replica(replicaId).offer(from, () -> receive(from, replicaId, message)));
     }
 
-    SimConnections connections() {
+    public SimConnections connections() {
         return connections;
     }
 
     /** Sets a listener that is called for each sent message, before the message enters the network. */
-    void afterSending(BiConsumer<Integer, SimMessage> listener) {
+    public void afterSending(BiConsumer<Integer, SimMessage> listener) {
         afterSending = listener;
     }
 
-    void send(int from, int to, SimMessage message) {
+    public void send(int from, int to, SimMessage message) {
         if (group.isReplica(from) && group.replica(from).isCrashed()) {
             return; // It has crashed in the middle of a broadcast.
         }
@@ -64,7 +64,7 @@ final class SimTransport {
     }
 
     /** Sends a message to all other replicas. */
-    void broadcast(int from, SimMessage message) {
+    public void broadcast(int from, SimMessage message) {
         for (int to = 0; to < group.replicaCount(); to++) {
             if (to != from) {
                 send(from, to, message);

@@ -8,7 +8,7 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.util.wire.Lane;
 
 /** How the real transport would send a message: on which connection, and in how many bytes. */
-final class SimFrames {
+public final class SimFrames {
     /** The header of a frame, and the header and tag of its TLS record. */
     private static final int FRAME_OVERHEAD_BYTES = 5 + 22;
 
@@ -24,14 +24,14 @@ final class SimFrames {
     private ByteString latestBytes = ByteString.EMPTY;
 
     /** The connection between two replicas that carries a message. A client has only one to each replica. */
-    Lane lane(SimMessage message) {
+    public Lane lane(SimMessage message) {
         boolean isBulk = message instanceof SimMessage.Transfer
                 || (message instanceof SimMessage.Ordering && MessageCodec.isBulk(encoded(message)));
         return isBulk ? Lane.BULK_LANE : Lane.ORDER_LANE;
     }
 
     /** The size of the frame's payload. */
-    int encodedBytes(SimMessage message) {
+    public int encodedBytes(SimMessage message) {
         int bytes = encoded(message).size();
         return message instanceof SimMessage.Read || message instanceof SimMessage.ReadAnswer
                 ? bytes + READ_FIELDS_BYTES
@@ -48,7 +48,7 @@ final class SimFrames {
     }
 
     /** The size with the headers of TLS, TCP and IP. */
-    long wireBytes(SimMessage message) {
+    public long wireBytes(SimMessage message) {
         long bytes = (long) FRAME_OVERHEAD_BYTES + encodedBytes(message);
         return bytes + SEGMENT_OVERHEAD_BYTES * LongMath.divide(bytes, SEGMENT_BYTES, RoundingMode.UP);
     }

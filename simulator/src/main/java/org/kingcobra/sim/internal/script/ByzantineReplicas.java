@@ -31,25 +31,25 @@ import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Makes replicas of a group Byzantine. */
-final class ByzantineReplicas {
+public final class ByzantineReplicas {
     private final SimGroup group;
     private final TreeMap<Integer, ByzantineReplica> byzantine = new TreeMap<>();
     private final TreeMap<Behavior, Long> effects = new TreeMap<>();
     private final CollusionPlan plan;
     private int episode;
 
-    ByzantineReplicas(SimGroup group) {
+    public ByzantineReplicas(SimGroup group) {
         this.group = group;
         this.plan = new CollusionPlan(group.random("plot"));
     }
 
     /** How often each behavior took effect. */
-    SortedMap<Behavior, Long> effects() {
+    public SortedMap<Behavior, Long> effects() {
         return effects;
     }
 
     /** Gives the replica a behavior between two moments. Several behaviors compose. */
-    void misbehave(int replicaId, Behavior behavior, long fromMicros, long toMicros) {
+    public void misbehave(int replicaId, Behavior behavior, long fromMicros, long toMicros) {
         ByzantineReplica faulty = byzantine.computeIfAbsent(replicaId, this::corrupt);
         at(fromMicros, () -> {
             faulty.begin(behavior);

@@ -40,17 +40,17 @@ import org.kingcobra.sim.internal.model.ModelReleases;
 import org.kingcobra.sim.report.Mark;
 
 /** Passes a group's events to its invariants, and their violations back to the group. */
-final class RunChecks implements Observer {
+public final class RunChecks implements Observer {
     private final SimGroup group;
     private final Checks checks;
     private final @Nullable Message[] latest;
 
     /** Creates checks that demand no speed. */
-    RunChecks(SimGroup group) {
+    public RunChecks(SimGroup group) {
         this(group, FaultFreePeriod.NONE, SimRun.TestOptions.NONE);
     }
 
-    RunChecks(SimGroup group, FaultFreePeriod calm, SimRun.TestOptions test) {
+    public RunChecks(SimGroup group, FaultFreePeriod calm, SimRun.TestOptions test) {
         this.group = group;
         this.latest = new Message[group.replicaCount()];
         RunContext context = new RunContext(
@@ -94,12 +94,12 @@ final class RunChecks implements Observer {
     }
 
     /** The violations so far. */
-    List<Violation> found() {
+    public List<Violation> found() {
         return checks.violations();
     }
 
     /** To be called when the run is over. */
-    void end() {
+    public void end() {
         List<ReplicaState> replicas = group.identities().membership().chain().newest().members().keySet().stream()
                 .map(replicaId -> new ReplicaState(
                         replicaId,

@@ -10,7 +10,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
 /** Two replicas with one id and key, and a router that connects each to the peers on its side. */
-final class TwinReplica implements SimNetwork.Tap<SimMessage> {
+public final class TwinReplica implements SimNetwork.Tap<SimMessage> {
     private final SimGroup group;
     private final TwinScenario scenario;
     private final List<SimReplica> twins;
@@ -25,7 +25,7 @@ final class TwinReplica implements SimNetwork.Tap<SimMessage> {
     }
 
     /** Plays the scenario from now on. It partitions the correct replicas too. */
-    static void play(SimGroup group, TwinScenario scenario) {
+    public static void play(SimGroup group, TwinScenario scenario) {
         new TwinReplica(group, scenario, true).play();
     }
 

@@ -32,12 +32,12 @@ public record BootFolder(
         return new BootFolder(record, isDamaged, loggedHistoryId, hasFile, isCopy);
     }
 
-    BootFolder startedIn(Digest historyId) {
+    public BootFolder startedIn(Digest historyId) {
         return new BootFolder(record, isDamaged, Optional.of(historyId), false, isCopy);
     }
 
     /** The same folder after its record has rotted. */
-    BootFolder damaged() {
+    public BootFolder damaged() {
         return new BootFolder(Optional.empty(), true, loggedHistoryId, hasFirstBootFile, isCopy);
     }
 

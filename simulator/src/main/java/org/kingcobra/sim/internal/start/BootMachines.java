@@ -4,10 +4,9 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.node.replica.Startup;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.sim.internal.accidents.FolderAccidents;
 import org.kingcobra.sim.report.Mark;
 
-/** The machines on which {@link SimBoots} starts replicas: those of a simulated group, or of {@link FolderAccidents}. */
+/** The machines on which {@link SimBoots} starts replicas: those of a simulated group, or those of a workload. */
 public interface BootMachines {
     /** The number of machines, with standbys. */
     int machines();

@@ -77,7 +77,7 @@ public final class SimBoots {
     }
 
     /** The Byzantine replicas act as if they had empty folders, until they see a new history. */
-    void feignEmptyFolders() {
+    public void feignEmptyFolders() {
         faulty.holdBackProofs();
         IntStream.range(0, site.machines())
                 .filter(site::isByzantine)

@@ -1,9 +1,8 @@
 /**
- * Simulates how the replicas of a distributed group bootstrap and restart, including accidents with their data folders.
+ * Simulates how the replicas of a distributed group bootstrap and restart.
  *
  * <p>Start reading at {@link SimBoots}, which runs the production startup protocol on simulated machines.
- * {@link FolderAccidents} tampers with the folders between starts, {@link ByzantineStartup} plays the Byzantine
- * replicas, and {@link StartCheck} verifies each decision.
+ * {@link ByzantineStartup} plays the Byzantine replicas, and {@link StartCheck} verifies each decision.
  *
  * <p>The code runs on the single thread of a simulation, and takes all randomness from its seed. This package is
  * internal and may change in any release.

@@ -56,10 +56,8 @@ class TimelineTest {
     }
 
     @Test
-    void theReplayLineNamesTheToolThatKnowsTheWorkload() {
+    void theReplayLineOfAnOwnWorkloadNamesTheAnnotation() {
         assertEquals("replay: @SimTest(replay = \"" + LEADERLESS + "\")", lastLine(LEADERLESS));
-        Scenario known = LEADERLESS.withWorkload("counter");
-        assertEquals("replay: kingcobra sim replay '" + known + "'", lastLine(known));
     }
 
     private static String lastLine(Scenario scenario) {

@@ -13,7 +13,7 @@ import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
 
-/** The base of the built-in workloads that have one service, and no state beside that of their model. */
+/** The base of the workloads that have one service, and no state beside that of their model. */
 abstract class SingleServiceWorkload implements Workload {
     private final String name;
     private final int weight;

@@ -1,5 +1,5 @@
 /**
- * The simulator's built-in workloads, which use small services to make protocol bugs visible.
+ * The workloads of the ordering protocol, which use small services to make protocol bugs visible.
  *
  * <p>Start reading at {@link CounterWorkload}, in which a lost, duplicated or reordered operation changes the next
  * reply. {@link RegisterWorkload} checks linearizability, {@link MapWorkload} exercises the storage engine, and

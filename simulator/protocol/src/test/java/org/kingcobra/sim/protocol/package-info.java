@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.sim.protocol;
+
+import org.jspecify.annotations.NullMarked;
