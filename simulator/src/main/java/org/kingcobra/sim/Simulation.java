@@ -117,7 +117,9 @@ public final class Simulation {
         RandomStream leaders = RandomStream.named(seed, "faulty leaders");
         if (geography.isNone() && StarvationRuns.suits(generated, workload) && leaders.below(ONE_IN_STARVES) == 0) {
             return StarvationRuns.of(generated, leaders);
-        } else if (geography.isNone() && OutageRuns.suits(generated, workload) && leaders.below(ONE_IN_HAS_OUTAGE) == 0) {
+        } else if (geography.isNone()
+                && OutageRuns.suits(generated, workload)
+                && leaders.below(ONE_IN_HAS_OUTAGE) == 0) {
             return OutageRuns.of(generated, leaders);
         }
         return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0

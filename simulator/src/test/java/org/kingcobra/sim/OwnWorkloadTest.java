@@ -45,7 +45,8 @@ class OwnWorkloadTest {
 
     /** No other run has a phase of faults that lasts two minutes. */
     private static boolean hasAnOutage(Workload workload) {
-        return LongStream.range(0, 30).anyMatch(seed -> Simulation.generate(seed, 4, workload).healAtMicros() > 120_000_000);
+        return LongStream.range(0, 30)
+                .anyMatch(seed -> Simulation.generate(seed, 4, workload).healAtMicros() > 120_000_000);
     }
 
     @Example

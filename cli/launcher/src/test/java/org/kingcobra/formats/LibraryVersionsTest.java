@@ -207,8 +207,9 @@ class LibraryVersionsTest {
             return service;
         });
         return Stream.of(typed, parsing)
-                .map(mount -> CheckedMounts.beforeStart(List.of(mount), /* isAlone= */ true).getFirst())
-                .map(checked -> CheckedFactory.of(checked).orElseThrow().arguments())
+                .map(mount -> CheckedMounts.beforeStart(List.of(mount), /* isAlone= */ true)
+                        .getFirst())
+                .<Map<String, Long>>map(checked -> CheckedFactory.of(checked).orElseThrow().arguments())
                 .toList();
     }
 

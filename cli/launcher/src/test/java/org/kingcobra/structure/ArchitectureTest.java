@@ -288,8 +288,12 @@ class ArchitectureTest {
     @Test
     void theSimulatorKeepsItsLayers() {
         DescribedPredicate<JavaClass> api = in("sim sim.service sim.junit sim.jqwik");
-        forbid(in("sim.internal.group"), in("sim.internal.script sim.internal.check").or(api));
-        forbid(in("sim.internal.check"), in("sim.internal.script sim.internal.group").or(api));
+        forbid(
+                in("sim.internal.group"),
+                in("sim.internal.script sim.internal.check").or(api));
+        forbid(
+                in("sim.internal.check"),
+                in("sim.internal.script sim.internal.group").or(api));
         forbid(in("sim.internal.script"), api);
         forbid(api, in("sim.internal.group"));
     }
@@ -298,7 +302,8 @@ class ArchitectureTest {
     @Test
     void noPackageLiesInTwoModules() {
         Map<String, Set<String>> origins = all.stream()
-                .collect(groupingBy(JavaClass::getPackageName, TreeMap::new, mapping(ArchitectureTest::originOf, toSet())));
+                .collect(groupingBy(
+                        JavaClass::getPackageName, TreeMap::new, mapping(ArchitectureTest::originOf, toSet())));
         origins.values().removeIf(found -> found.size() == 1);
         assertEquals(Map.of(), origins);
     }

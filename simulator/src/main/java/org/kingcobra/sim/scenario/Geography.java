@@ -7,8 +7,6 @@ import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.math.LongMath;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -193,7 +191,7 @@ public final class Geography {
     public long transferMicrosMax(long bytes) {
         return rules.stream()
                 .filter(rule -> rule.isRate() && rule.value() > 0)
-                .mapToLong(rule -> LongMath.divide(bytes * Byte.SIZE, rule.value(), RoundingMode.UP))
+                .mapToLong(rule -> Math.ceilDiv(bytes * Byte.SIZE, rule.value()))
                 .max()
                 .orElse(0);
     }

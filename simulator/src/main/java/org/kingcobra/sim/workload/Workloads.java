@@ -12,7 +12,8 @@ import org.kingcobra.sim.random.RandomStream;
 
 /** The workloads that the class path lists in {@code META-INF/services}. The simulator itself has none. */
 public final class Workloads {
-    private static final String ADVICE = ": pass your workload itself, or list its class in META-INF/services/" + Workload.class.getName();
+    private static final String ADVICE =
+            ": pass your workload itself, or list its class in META-INF/services/" + Workload.class.getName();
     private static final SortedMap<String, Workload> BY_NAME = load();
     private static final List<String> LOTS = BY_NAME.values().stream()
             .flatMap(workload -> Collections.nCopies(workload.lots(), workload.name()).stream())

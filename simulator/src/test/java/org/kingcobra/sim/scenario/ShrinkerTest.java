@@ -23,7 +23,8 @@ import org.kingcobra.sim.workload.Workload;
 
 class ShrinkerTest {
     private static final int RUNS = 2_000;
-    private static final Workload WORKLOAD = new StateMachineWorkload("test", Counting::new, (_, _, _) -> ByteString.EMPTY);
+    private static final Workload WORKLOAD =
+            new StateMachineWorkload("test", Counting::new, (_, _, _) -> ByteString.EMPTY);
 
     /** Fails if some replica crashes and some replica is Byzantine, at any time. */
     private static boolean fails(Scenario scenario) {

@@ -140,7 +140,7 @@ final class SensorActor implements Actor {
 
     /** Sends a false reading instead of the last one, or in addition to it. */
     private void falsify(List<Reading> readings) {
-        Reading honest = readings.get(readings.size() - 1);
+        Reading honest = readings.getLast();
         long off = random.below(2 * ERROR_MAX) - (long) ERROR_MAX;
         Reading moved = new Reading(round, honest.lo() + off, honest.hi() + off);
         switch (random.below(8)) {

@@ -269,12 +269,11 @@ class RandomSchedulesTest {
         Set<Object> missing = formsOfFaults();
         for (long seed = 0; seed < RARE_WITHIN && !missing.isEmpty(); seed++) {
             for (Fault fault : Simulation.generate(seed, 4).plan().faults()) {
-                if (fault instanceof Fault.Crash crash) {
-                    missing.remove(crash.when());
-                } else if (fault instanceof Fault.Restart restart) {
-                    missing.remove(restart.found());
-                } else if (fault instanceof Fault.ClientFault client) {
-                    missing.remove(client.what());
+                switch (fault) {
+                    case Fault.Crash crash -> missing.remove(crash.when());
+                    case Fault.Restart restart -> missing.remove(restart.found());
+                    case Fault.ClientFault client -> missing.remove(client.what());
+                    default -> {}
                 }
             }
         }
@@ -290,12 +289,11 @@ class RandomSchedulesTest {
         Observer watcher = new Observer() {
             @Override
             public void on(SimEvent event) {
-                if (event instanceof CrashInjected injected) {
-                    missing.remove(injected.point());
-                } else if (event instanceof Restarted restarted) {
-                    missing.remove(restarted.disk());
-                } else if (event instanceof ClientMisbehaved misbehaved) {
-                    missing.remove(misbehaved.kind());
+                switch (event) {
+                    case CrashInjected injected -> missing.remove(injected.point());
+                    case Restarted restarted -> missing.remove(restarted.disk());
+                    case ClientMisbehaved misbehaved -> missing.remove(misbehaved.kind());
+                    default -> {}
                 }
             }
         };

@@ -38,16 +38,15 @@ public final class ByzantineRecorder implements Observer {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof ReceivedFromFaulty received) {
-            said.add(new Said(received.from(), received.message()));
-        } else if (event instanceof Executed executed) {
-            executed.envelopes().forEach(envelope -> ordered.merge(envelope, executed.sequence(), Math::min));
-        } else if (event instanceof Blamed blamedEvent) {
-            blamed.add(blamedEvent.fault().replica());
-        } else if (event instanceof Suspected suspected) {
-            suspicions.add(new Suspicion(suspected.replicaId(), suspected.suspect(), suspected.reason()));
-        } else if (event instanceof Reported reported) {
-            evidence.add(reported.evidence());
+        switch (event) {
+            case ReceivedFromFaulty received -> said.add(new Said(received.from(), received.message()));
+            case Executed executed ->
+                executed.envelopes().forEach(envelope -> ordered.merge(envelope, executed.sequence(), Math::min));
+            case Blamed blamedEvent -> blamed.add(blamedEvent.fault().replica());
+            case Suspected(var _, int replicaId, int suspect, String reason) ->
+                suspicions.add(new Suspicion(replicaId, suspect, reason));
+            case Reported reported -> evidence.add(reported.evidence());
+            default -> {}
         }
     }
 

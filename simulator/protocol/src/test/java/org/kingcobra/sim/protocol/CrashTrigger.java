@@ -74,12 +74,11 @@ public final class CrashTrigger implements Observer {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Sent sent) {
-            onSent(sent);
-        } else if (event instanceof Executed executed) {
-            fireIf(step == Step.EXECUTION && executed.replicaId() == replicaId);
-        } else if (event instanceof CheckpointStable stable) {
-            fireIf(step == Step.STABLE && stable.replicaId() == replicaId);
+        switch (event) {
+            case Sent sent -> onSent(sent);
+            case Executed executed -> fireIf(step == Step.EXECUTION && executed.replicaId() == replicaId);
+            case CheckpointStable stable -> fireIf(step == Step.STABLE && stable.replicaId() == replicaId);
+            default -> {}
         }
     }
 

@@ -97,25 +97,27 @@ final class DistantRun implements Workload, Session {
     }
 
     private void count(SimEvent event) {
-        if (event instanceof SimEvent.Signed signed && signed.node() == REPLICAS) {
-            signedMicros.put(signed.envelope().firstOperation(), signed.atMicros());
-        } else if (event instanceof SimEvent.Answered answered) {
-            long micros = event.atMicros()
-                    - requireNonNull(signedMicros.remove(answered.first().number()));
-            lastAnswerMicros = event.atMicros();
-            if (micros > TIMEOUT_MICROS) {
-                late++;
-            } else if (event.atMicros() >= fromMicros) {
-                writeMicros.add(micros);
+        switch (event) {
+            case SimEvent.Signed(long atMicros, int node, var envelope, var _)
+            when node == REPLICAS -> signedMicros.put(envelope.firstOperation(), atMicros);
+            case SimEvent.Answered answered -> {
+                long micros = event.atMicros()
+                        - requireNonNull(signedMicros.remove(answered.first().number()));
+                lastAnswerMicros = event.atMicros();
+                if (micros > TIMEOUT_MICROS) {
+                    late++;
+                } else if (event.atMicros() >= fromMicros) {
+                    writeMicros.add(micros);
+                }
             }
-        } else if (event instanceof SimEvent.Read read && event.atMicros() >= fromMicros) {
-            readMicros.add(read.atMicros() - read.askedMicros());
-        } else if (event instanceof SimEvent.Sent sent && sent.from() == REPLICAS) {
-            clientBytes += sizes.wireBytes(sent.message());
-        } else if (event instanceof SimEvent.Sent sent) {
-            replicaBytes.merge(TrafficBound.kind(sent.message()), sizes.wireBytes(sent.message()), Long::sum);
-        } else if (event instanceof SimEvent.Failed failed) {
-            group.log().violate(new Violation(NO_LIBRARY_BUG, event.atMicros(), failed.replicaId(), 0, failed.error()));
+            case SimEvent.Read read
+            when event.atMicros() >= fromMicros -> readMicros.add(read.atMicros() - read.askedMicros());
+            case SimEvent.Sent sent when sent.from() == REPLICAS -> clientBytes += sizes.wireBytes(sent.message());
+            case SimEvent.Sent sent ->
+                replicaBytes.merge(TrafficBound.kind(sent.message()), sizes.wireBytes(sent.message()), Long::sum);
+            case SimEvent.Failed(var _, int replicaId, String error) ->
+                group.log().violate(new Violation(NO_LIBRARY_BUG, event.atMicros(), replicaId, 0, error));
+            default -> {}
         }
     }
 
@@ -176,7 +178,8 @@ final class DistantRun implements Workload, Session {
                         amplification(),
                         clientBytes / payloadBytes());
         return group.deployment().geography() + ": writes " + spread(writeMicros) + " | " + load + " | failed "
-                + failures() + " deposed " + deposed() + " batches " + group.progress().highestExecuted();
+                + failures() + " deposed " + deposed() + " batches "
+                + group.progress().highestExecuted();
     }
 
     @Override

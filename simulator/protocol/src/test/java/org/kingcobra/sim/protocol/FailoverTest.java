@@ -61,12 +61,11 @@ class FailoverTest {
 
         @Override
         public void on(SimEvent event) {
-            if (event instanceof Answered answered) {
-                onAnswered(answered);
-            } else if (event instanceof Sent sentEvent) {
-                onSent(sentEvent);
-            } else if (event instanceof Restored) {
-                restores++;
+            switch (event) {
+                case Answered answered -> onAnswered(answered);
+                case Sent sentEvent -> onSent(sentEvent);
+                case Restored _ -> restores++;
+                default -> {}
             }
         }
 
@@ -130,13 +129,20 @@ class FailoverTest {
     @Test
     void aSilentLeaderIsLeftLongBeforeTheLeaderTimeout() {
         OrderSettings slowPings = FAST.withPingTimeoutMicros(FAST.leaderTimeoutMicros());
-        assertTrue(pauseMillis("silent, ping timeout 1 s", 4, slowPings, run -> run.group.machines().crash(0)) > 990);
+        assertTrue(pauseMillis(
+                        "silent, ping timeout 1 s",
+                        4,
+                        slowPings,
+                        run -> run.group.machines().crash(0))
+                > 990);
         assertTrue(pauseMillis("silent", 4, FAST, run -> run.group.machines().crash(0)) < 130);
     }
 
     @Test
     void aLeaderWithAFullDiskCountsAsSilent() {
-        assertTrue(pauseMillis("disk full", 4, FAST, run -> run.group.replica(0).disk().setFull(true)) < 130);
+        assertTrue(pauseMillis(
+                        "disk full", 4, FAST, run -> run.group.replica(0).disk().setFull(true))
+                < 130);
     }
 
     @Test
@@ -147,7 +153,12 @@ class FailoverTest {
 
     @Test
     void aLeaderHandsOverBeforeItStops() {
-        assertTrue(pauseMillis("planned stop", 4, FAST, run -> run.hints.handOver(0, () -> run.group.machines().crash(0))) < 20);
+        assertTrue(pauseMillis(
+                        "planned stop",
+                        4,
+                        FAST,
+                        run -> run.hints.handOver(0, () -> run.group.machines().crash(0)))
+                < 20);
     }
 
     /**
@@ -199,7 +210,10 @@ class FailoverTest {
         for (int replicaId : List.of(5, 6)) {
             run.group.faultBudget().setByzantine(replicaId);
             run.group.after(
-                    1, () -> run.group.transport().broadcast(replicaId, new SimMessage.Ordering(new Message.Suspect(0, 9))));
+                    1,
+                    () -> run.group
+                            .transport()
+                            .broadcast(replicaId, new SimMessage.Ordering(new Message.Suspect(0, 9))));
         }
         run.finish();
         assertEquals(0, run.regency());
@@ -272,6 +286,8 @@ class FailoverTest {
         run.finish();
 
         assertEquals(1, run.restores, run.group::toString);
-        assertTrue(run.group.replica(3).executed() >= run.group.progress().highestExecuted() - FAST.window(), run.group::toString);
+        assertTrue(
+                run.group.replica(3).executed() >= run.group.progress().highestExecuted() - FAST.window(),
+                run.group::toString);
     }
 }

@@ -171,7 +171,7 @@ class ForkAuditTest {
     /** Decisions, locks and empty STOPDATAs in the names of all replicas. No signature is valid, so they convict nobody. */
     private static SimDisk forgeries(ForkSchedule run, int replicaId) {
         Digest group = run.group.identities().groupId();
-        SimDisk disk = run.group.newDisk("forged disk " + replicaId);
+        SimDisk disk = run.group.machines().newDisk("forged disk " + replicaId);
         ReplicaLog log = ReplicaLog.open(
                         disk,
                         new ReplicaLog.LogSettings(

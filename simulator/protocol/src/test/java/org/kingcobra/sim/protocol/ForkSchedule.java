@@ -100,13 +100,17 @@ final class ForkSchedule {
                 .boxed()
                 .toList();
         for (int replicaId = 0; replicaId < replicas; replicaId++) {
-            add(new Node(replicaId, group.replica(replicaId), group.replica(replicaId).disk(), false));
+            add(new Node(
+                    replicaId,
+                    group.replica(replicaId),
+                    group.replica(replicaId).disk(),
+                    false));
             group.network().tap(replicaId, new ClientLinks(replicaId));
         }
         for (int replicaId : faulty) {
             group.faultBudget().setByzantine(replicaId);
             SimDisk disk = group.machines().newDisk("second disk " + replicaId);
-            add(new Node(replicaId, new SimReplica(group, replicaId, disk), disk, true));
+            add(new Node(replicaId, group.replica(replicaId).twin(disk), disk, true));
         }
         group.log().observe(new Executions());
     }
@@ -162,14 +166,12 @@ final class ForkSchedule {
     private final class Executions implements Observer {
         @Override
         public void on(SimEvent event) {
-            if (event instanceof Executed executedEvent) {
-                onExecuted(executedEvent);
-            } else if (event instanceof Started started) {
-                onStarted(started);
-            } else if (event instanceof Failed failed) {
-                onFailed(failed);
-            } else if (event instanceof Diverged diverged) {
-                onDiverged(diverged);
+            switch (event) {
+                case Executed executedEvent -> onExecuted(executedEvent);
+                case Started started -> onStarted(started);
+                case Failed failed -> onFailed(failed);
+                case Diverged diverged -> onDiverged(diverged);
+                default -> {}
             }
         }
 
@@ -210,7 +212,8 @@ final class ForkSchedule {
             if (!faulty.contains(replicaId)) {
                 hasDiverged = true;
                 group.after(0, () -> {
-                    if (group.replica(replicaId).disk().files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
+                    if (group.replica(replicaId).disk().files().stream()
+                            .noneMatch(file -> file.startsWith("diverged-"))) {
                         violations.add(new Violation(
                                 BOUNDED_RESOURCES,
                                 event.atMicros(),

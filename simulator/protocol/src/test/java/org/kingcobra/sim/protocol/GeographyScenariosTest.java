@@ -16,7 +16,7 @@ class GeographyScenariosTest {
     private static DistantRun measured(DistantRun planned) {
         DistantRun run = planned.run();
         System.out.println(run);
-        assertEquals(List.of(), run.group.violations(), run::toString);
+        assertEquals(List.of(), run.group.log().violations(), run::toString);
         assertEquals(0, run.failures(), run::toString);
         return run;
     }

@@ -59,10 +59,12 @@ class GrownGroupTest {
                                 replicaId, group.identities().replica(replicaId).id(), "host:" + replicaId)
                         .in(newest().number()));
         group.machines().switchOn(replicaId, DiskOutcome.SYNCED_PREFIX);
-        group.transport().broadcast(
-                REPLICAS,
-                new SimMessage.Request(new EnvelopeSigner(group.identities().groupId(), authority)
-                        .sign(replicaId, replicaId, List.of(command))));
+        group.transport()
+                .broadcast(
+                        REPLICAS,
+                        new SimMessage.Request(
+                                new EnvelopeSigner(group.identities().groupId(), authority)
+                                        .sign(replicaId, replicaId, List.of(command))));
         pass(5);
     }
 

@@ -106,7 +106,9 @@ class LeaderTermsTest {
         void assertFullTerms(long longestMicros) {
             for (int i = 0; i < termsMicros().size(); i++) {
                 assertTrue(
-                        group.faultBudget().isFaulty(leaders.get(i)) || termsMicros().get(i) >= TERM_MICROS, termsMicros()::toString);
+                        group.faultBudget().isFaulty(leaders.get(i))
+                                || termsMicros().get(i) >= TERM_MICROS,
+                        termsMicros()::toString);
             }
             assertTrue(Collections.max(termsMicros()) <= longestMicros, termsMicros()::toString);
         }

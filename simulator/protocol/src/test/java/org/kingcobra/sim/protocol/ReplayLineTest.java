@@ -13,6 +13,8 @@ class ReplayLineTest {
     void theReplayLineOfANamedWorkloadNamesTheCommand() {
         Scenario known = Scenario.DEFAULT.with(new ClientLoad(1, 1, 1, 0));
 
-        assertEquals("replay: kingcobra sim replay '" + known + "'", ReportText.lines(Simulation.run(known)).getLast());
+        assertEquals(
+                "replay: kingcobra sim replay '" + known + "'",
+                ReportText.lines(Simulation.run(known)).getLast());
     }
 }

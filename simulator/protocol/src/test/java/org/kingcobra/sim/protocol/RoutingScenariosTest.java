@@ -76,15 +76,14 @@ class RoutingScenariosTest {
         group.log().observe(new Observer() {
             @Override
             public void on(SimEvent event) {
-                if (event instanceof Signed signed) {
-                    onSigned(signed);
-                } else if (event instanceof Answered answered) {
-                    longestMicros = Math.max(
-                            longestMicros, answered.atMicros() - sentMicros.getOrDefault(answered.first(), 0L));
-                } else if (event instanceof Sent sent) {
-                    onSent(sent);
-                } else if (event instanceof Blamed blamedEvent) {
-                    blamed.add(blamedEvent.fault());
+                switch (event) {
+                    case Signed signed -> onSigned(signed);
+                    case Answered answered ->
+                        longestMicros = Math.max(
+                                longestMicros, answered.atMicros() - sentMicros.getOrDefault(answered.first(), 0L));
+                    case Sent sent -> onSent(sent);
+                    case Blamed blamedEvent -> blamed.add(blamedEvent.fault());
+                    default -> {}
                 }
             }
 

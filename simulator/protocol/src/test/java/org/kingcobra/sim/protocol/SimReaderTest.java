@@ -79,12 +79,12 @@ class SimReaderTest {
                 SimMessage message = sent.message();
                 SimReplica amnesiac = group.replica(AMNESIAC);
                 boolean isAmnesiac = !amnesiac.isCrashed() && !amnesiac.hasRejoined() && atMicros > 30_000;
-                if (message instanceof SimMessage.Read && sent.to() == AMNESIAC && isAmnesiac) {
-                    counts[0]++;
-                } else if (message instanceof SimMessage.ReadAnswer && sent.from() == AMNESIAC && isAmnesiac) {
-                    answeredAsAmnesiac.add("at " + atMicros);
-                } else if (message instanceof SimMessage.ReadAnswer && sent.from() == AMNESIAC && atMicros > 30_000) {
-                    counts[1]++;
+                switch (message) {
+                    case SimMessage.Read _ when sent.to() == AMNESIAC && isAmnesiac -> counts[0]++;
+                    case SimMessage.ReadAnswer _
+                    when sent.from() == AMNESIAC && isAmnesiac -> answeredAsAmnesiac.add("at " + atMicros);
+                    case SimMessage.ReadAnswer _ when sent.from() == AMNESIAC && atMicros > 30_000 -> counts[1]++;
+                    default -> {}
                 }
             }
         });

@@ -20,12 +20,12 @@ public final class StateRecorder implements Observer {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Restored restored) {
-            restores.merge(restored.replicaId(), 1L, Long::sum);
-        } else if (event instanceof StateHashed hashed) {
-            states.computeIfAbsent(hashed.replicaId(), _ -> new TreeMap<>()).put(hashed.sequence(), hashed.state());
-        } else if (event instanceof CheckpointStable stableEvent) {
-            stable.put(stableEvent.replicaId(), stableEvent.sequence());
+        switch (event) {
+            case Restored restored -> restores.merge(restored.replicaId(), 1L, Long::sum);
+            case StateHashed(var _, int replicaId, long sequence, var state) ->
+                states.computeIfAbsent(replicaId, _ -> new TreeMap<>()).put(sequence, state);
+            case CheckpointStable(var _, int replicaId, long sequence) -> stable.put(replicaId, sequence);
+            default -> {}
         }
     }
 

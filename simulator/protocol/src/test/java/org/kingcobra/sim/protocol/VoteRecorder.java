@@ -39,12 +39,11 @@ final class VoteRecorder implements Observer {
     }
 
     private void said(int from, Message message) {
-        if (message instanceof Message.Propose propose) {
-            said(from, propose.vote());
-        } else if (message instanceof Message.VoteMessage cast) {
-            said(from, cast.vote());
-        } else if (message instanceof Message.Stop) {
-            stopped.add(from);
+        switch (message) {
+            case Message.Propose propose -> said(from, propose.vote());
+            case Message.VoteMessage(var vote) -> said(from, vote);
+            case Message.Stop _ -> stopped.add(from);
+            default -> {}
         }
     }
 

@@ -51,12 +51,11 @@ final class AccountabilityCheck {
     record Accuracy(SignedEnvelopes asked, RunContext context, Violations findings) implements Check {
         @Override
         public void on(SimEvent event) {
-            if (event instanceof Reported reported) {
-                onReported(reported);
-            } else if (event instanceof Blamed blamed) {
-                onBlamed(blamed);
-            } else if (event instanceof Suspected suspected) {
-                onSuspected(suspected);
+            switch (event) {
+                case Reported reported -> onReported(reported);
+                case Blamed blamed -> onBlamed(blamed);
+                case Suspected suspected -> onSuspected(suspected);
+                default -> {}
             }
         }
 
@@ -181,14 +180,12 @@ final class AccountabilityCheck {
 
         @Override
         public void on(SimEvent event) {
-            if (event instanceof ReplyReceived received) {
-                onReplyReceived(received);
-            } else if (event instanceof Answered answered) {
-                onAnswered(answered);
-            } else if (event instanceof Blamed blamedEvent) {
-                onBlamed(blamedEvent);
-            } else if (event instanceof RunEnded) {
-                onRunEnded();
+            switch (event) {
+                case ReplyReceived received -> onReplyReceived(received);
+                case Answered answered -> onAnswered(answered);
+                case Blamed blamedEvent -> onBlamed(blamedEvent);
+                case RunEnded _ -> onRunEnded();
+                default -> {}
             }
         }
 

@@ -52,14 +52,13 @@ final class AgreementCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Executed executed) {
-            onExecuted(executed);
-        } else if (event instanceof StateHashed hashed) {
-            onStateHashed(hashed);
-        } else if (event instanceof Restored restored) {
-            compare(restored.atMicros(), restored.replicaId(), restored.sequence(), restored.chainHead());
-        } else if (event instanceof RunEnded ended) {
-            onRunEnded(ended);
+        switch (event) {
+            case Executed executed -> onExecuted(executed);
+            case StateHashed hashed -> onStateHashed(hashed);
+            case Restored(long atMicros, int replicaId, long sequence, var chainHead) ->
+                compare(atMicros, replicaId, sequence, chainHead);
+            case RunEnded ended -> onRunEnded(ended);
+            default -> {}
         }
     }
 
@@ -232,19 +231,15 @@ final class AgreementCheck implements Check {
 
         @Override
         public void on(SimEvent event) {
-            if (event instanceof Diverged diverged) {
-                onDiverged(diverged);
-            } else if (event instanceof SplitReported split) {
-                splits.add(split);
-            } else if (event instanceof Restored restored) {
-                onRestored(restored);
-            } else if (event instanceof CheckpointStable stable) {
-                onCheckpointStable(stable);
-            } else if (event instanceof Crashed crashed) {
+            switch (event) {
+                case Diverged diverged -> onDiverged(diverged);
+                case SplitReported split -> splits.add(split);
+                case Restored restored -> onRestored(restored);
+                case CheckpointStable stable -> onCheckpointStable(stable);
                 // The replica restarts from its disk, and notices again if that state is wrong.
-                divergedAt.remove(crashed.replicaId());
-            } else if (event instanceof RunEnded ended) {
-                onRunEnded(ended);
+                case Crashed crashed -> divergedAt.remove(crashed.replicaId());
+                case RunEnded ended -> onRunEnded(ended);
+                default -> {}
             }
         }
 

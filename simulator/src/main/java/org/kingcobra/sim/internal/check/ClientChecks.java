@@ -117,12 +117,11 @@ final class ClientChecks {
 
         @Override
         public void on(SimEvent event) {
-            if (event instanceof Signed signed) {
-                onSigned(signed);
-            } else if (event instanceof Answered answered) {
-                answers.add(answered);
-            } else if (event instanceof RunEnded) {
-                onRunEnded();
+            switch (event) {
+                case Signed signed -> onSigned(signed);
+                case Answered answered -> answers.add(answered);
+                case RunEnded _ -> onRunEnded();
+                default -> {}
             }
         }
 

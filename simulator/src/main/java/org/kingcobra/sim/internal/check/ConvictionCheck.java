@@ -55,18 +55,16 @@ final class ConvictionCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Started started && !context.isAccountable(started.replicaId())) {
-            deceived.add(started.replicaId());
-        } else if (event instanceof ReplyReceived received && isBlameless(received.replica())) {
-            unjudged = Optional.of(received);
-        } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-            onSent(sent.atMicros(), sent.from(), ordering.message());
-        } else if (event instanceof Executed executed) {
-            onExecuted(executed);
-        } else if (event instanceof RunEnded && !findings.has(AGREEMENT)) {
+        switch (event) {
+            case Started started when !context.isAccountable(started.replicaId()) -> deceived.add(started.replicaId());
+            case ReplyReceived received when isBlameless(received.replica()) -> unjudged = Optional.of(received);
+            case Sent(long atMicros, int from, var _, SimMessage.Ordering(var message)) ->
+                onSent(atMicros, from, message);
+            case Executed executed -> onExecuted(executed);
             // A service that is not deterministic convicts honest replicas, and the invariant agreement reports that
             // cause.
-            found.values().forEach(findings::add);
+            case RunEnded _ when !findings.has(AGREEMENT) -> found.values().forEach(findings::add);
+            default -> {}
         }
     }
 

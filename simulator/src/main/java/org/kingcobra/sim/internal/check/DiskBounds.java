@@ -115,14 +115,13 @@ final class DiskBounds implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Started started) {
-            replicas.get(started.replicaId()).start(started.atMicros());
-        } else if (event instanceof Crashed crashed) {
-            replicas.get(crashed.replicaId()).reset();
-        } else if (event instanceof CheckpointStable stable) {
-            onCheckpointStable(stable);
-        } else if (event instanceof UsageSampled sampled) {
-            onUsageSampled(sampled);
+        switch (event) {
+            case Started(long atMicros, int replicaId, var _) ->
+                replicas.get(replicaId).start(atMicros);
+            case Crashed crashed -> replicas.get(crashed.replicaId()).reset();
+            case CheckpointStable stable -> onCheckpointStable(stable);
+            case UsageSampled sampled -> onUsageSampled(sampled);
+            default -> {}
         }
     }
 

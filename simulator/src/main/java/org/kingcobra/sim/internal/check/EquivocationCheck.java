@@ -64,12 +64,12 @@ public final class EquivocationCheck implements Check {
         }
         Consumer<String> convict = proof -> findings.accept(
                 new Violation(NO_FALSE_ACCUSATION, atMicros, replicaId, 0, "it is honest, and has signed " + proof));
-        if (message instanceof Message.StopData sent) {
-            add(replicaId, sent.data(), convict);
-        } else if (message instanceof Message.Sync sync) { // A leader's own STOPDATA leaves only within its SYNC.
-            sync.proofs().forEach(data -> add(replicaId, data, convict));
-        } else {
-            Votes.in(message).filter(vote -> vote.replica() == replicaId).ifPresent(vote -> add(vote, convict));
+        switch (message) {
+            case Message.StopData(var report) -> add(replicaId, report, convict);
+            // A leader's own STOPDATA leaves only within its SYNC.
+            case Message.Sync sync -> sync.proofs().forEach(data -> add(replicaId, data, convict));
+            default ->
+                Votes.in(message).filter(vote -> vote.replica() == replicaId).ifPresent(vote -> add(vote, convict));
         }
     }
 

@@ -77,23 +77,18 @@ final class FaultReportingCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Started started) {
-            onStarted(started);
-        } else if (event instanceof Crashed crashed) {
-            replicas.set(crashed.replicaId(), new Received());
-        } else if (event instanceof Executed executed) {
-            received(executed.replicaId()).executed = executed.sequence();
-        } else if (event instanceof Restored restored) {
-            received(restored.replicaId()).executed = restored.sequence();
-        } else if (event instanceof CheckpointStable stable) {
-            received(stable.replicaId()).stable = stable.sequence();
-        } else if (event instanceof ReceivedFromFaulty received
-                && received.message() instanceof SimMessage.Ordering ordering) {
-            onReceivedFromFaulty(received.atMicros(), received.replicaId(), ordering.message());
-        } else if (event instanceof Reported reported) {
-            received(reported.replicaId()).reported.add(reported.evidence().accused());
-        } else if (event instanceof RunEnded ended) {
-            onRunEnded(ended);
+        switch (event) {
+            case Started started -> onStarted(started);
+            case Crashed crashed -> replicas.set(crashed.replicaId(), new Received());
+            case Executed executed -> received(executed.replicaId()).executed = executed.sequence();
+            case Restored restored -> received(restored.replicaId()).executed = restored.sequence();
+            case CheckpointStable(var _, int replicaId, long sequence) -> received(replicaId).stable = sequence;
+            case ReceivedFromFaulty(long atMicros, int replicaId, var _, SimMessage.Ordering(var message)) ->
+                onReceivedFromFaulty(atMicros, replicaId, message);
+            case Reported(var _, int replicaId, var evidence) ->
+                received(replicaId).reported.add(evidence.accused());
+            case RunEnded ended -> onRunEnded(ended);
+            default -> {}
         }
     }
 
@@ -108,12 +103,13 @@ final class FaultReportingCheck implements Check {
     }
 
     private void onReceivedFromFaulty(long atMicros, int replicaId, Message message) {
-        if (message instanceof Message.VoteMessage cast) {
-            heard(atMicros, replicaId, cast.vote());
-        } else if (message instanceof Message.Propose propose && isLeaders(propose)) {
-            proposed(atMicros, replicaId, propose.vote(), propose.batch());
-        } else if (message instanceof Message.ProposeDigests propose && isUsable(replicaId, propose)) {
-            proposed(atMicros, replicaId, propose.vote(), Batch.EMPTY);
+        switch (message) {
+            case Message.VoteMessage(var vote) -> heard(atMicros, replicaId, vote);
+            case Message.Propose propose
+            when isLeaders(propose) -> proposed(atMicros, replicaId, propose.vote(), propose.batch());
+            case Message.ProposeDigests propose
+            when isUsable(replicaId, propose) -> proposed(atMicros, replicaId, propose.vote(), Batch.EMPTY);
+            default -> {}
         }
     }
 

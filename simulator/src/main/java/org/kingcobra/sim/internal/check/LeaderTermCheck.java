@@ -46,16 +46,18 @@ public final class LeaderTermCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Executed executed) {
-            batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(executed.execution()));
-            newestSequence = Math.max(newestSequence, executed.sequence());
-            executedSequences.put(executed.replicaId(), executed.sequence());
-            catchingUp.replace(executed.replicaId(), executed.sequence());
-            catchingUp.remove(executed.replicaId(), newestSequence);
-        } else if (event instanceof SimEvent.Restored restored) {
-            catchingUp.put(restored.replicaId(), restored.sequence());
-        } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-            onSent(sent.atMicros(), sent.from(), ordering.message());
+        switch (event) {
+            case Executed executed -> {
+                batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(executed.execution()));
+                newestSequence = Math.max(newestSequence, executed.sequence());
+                executedSequences.put(executed.replicaId(), executed.sequence());
+                catchingUp.replace(executed.replicaId(), executed.sequence());
+                catchingUp.remove(executed.replicaId(), newestSequence);
+            }
+            case SimEvent.Restored restored -> catchingUp.put(restored.replicaId(), restored.sequence());
+            case Sent(long atMicros, int from, var _, SimMessage.Ordering(var message)) ->
+                onSent(atMicros, from, message);
+            default -> {}
         }
     }
 

@@ -96,21 +96,20 @@ final class LeaderTimeoutCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof RequestArrived arrived) {
-            onRequestArrived(arrived);
-        } else if (event instanceof Judged judged && judged.verdict() == Verdict.VALID) {
+        switch (event) {
+            case RequestArrived arrived -> onRequestArrived(arrived);
             // A replica votes for a valid batch at once, although the vote reaches its disk later.
-            replicas.get(judged.replicaId()).voted.putIfAbsent(judged.sequence(), now(judged.replicaId()));
-        } else if (event instanceof Started started) {
-            onStarted(started);
-        } else if (event instanceof Executed executed) {
-            onExecuted(executed);
-        } else if (event instanceof Restored restored) {
-            onRestored(restored);
-        } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-            onSent(sent.atMicros(), sent.from(), ordering.message());
-        } else if (event instanceof LinkClosed closed) {
-            replicas.get(closed.replicaId()).unlinked.add(closed.peer());
+            case Judged judged
+            when judged.verdict() == Verdict.VALID ->
+                replicas.get(judged.replicaId()).voted.putIfAbsent(judged.sequence(), now(judged.replicaId()));
+            case Started started -> onStarted(started);
+            case Executed executed -> onExecuted(executed);
+            case Restored restored -> onRestored(restored);
+            case Sent(long atMicros, int from, var _, SimMessage.Ordering(var message)) ->
+                onSent(atMicros, from, message);
+            case LinkClosed(var _, int replicaId, int peer) ->
+                replicas.get(replicaId).unlinked.add(peer);
+            default -> {}
         }
     }
 
@@ -130,13 +129,15 @@ final class LeaderTimeoutCheck implements Check {
         waiting.startSince = now;
         waiting.runSince = now;
         for (LogRecord entry : event.incarnation().records()) {
-            if (entry instanceof LogRecord.Wrote wrote) {
-                waiting.voted.put(wrote.write().slot().sequence(), now);
-            } else if (entry instanceof LogRecord.Accepted accepted) {
-                waiting.voted.put(accepted.accept().slot().sequence(), now);
-            } else if (entry instanceof LogRecord.Stopped stopped) {
-                asked.merge(
-                        replicaId, stopped.stop().slot(), LeaderTimeoutCheck::later); // It may not have been sent yet.
+            switch (entry) {
+                case LogRecord.Wrote wrote ->
+                    waiting.voted.put(wrote.write().slot().sequence(), now);
+                case LogRecord.Accepted accepted ->
+                    waiting.voted.put(accepted.accept().slot().sequence(), now);
+                case LogRecord.Stopped(var stop) -> {
+                    asked.merge(replicaId, stop.slot(), LeaderTimeoutCheck::later); // It may not have been sent yet.
+                }
+                default -> {}
             }
         }
         replicas.set(replicaId, waiting);
@@ -189,18 +190,15 @@ final class LeaderTimeoutCheck implements Check {
     }
 
     private void onSent(long atMicros, int replicaId, Message message) {
-        if (message instanceof Message.Propose propose) {
-            votes(replicaId, propose.vote());
-        } else if (message instanceof Message.ProposeDigests propose) {
-            votes(replicaId, propose.vote());
-        } else if (message instanceof Message.VoteMessage cast) {
-            votes(replicaId, cast.vote());
-        } else if (message instanceof Message.Stop stop && stop.vote().replica() == replicaId) {
-            stops(atMicros, replicaId, stop.vote().slot());
-        } else if (message instanceof Message.Ping) {
-            replicas.get(replicaId).pingedAt = now(replicaId);
-        } else if (message instanceof Message.Suspect suspect) {
-            suspects(atMicros, replicaId, new Slot(suspect.membership(), suspect.regency() + 1, 0));
+        switch (message) {
+            case Message.Propose propose -> votes(replicaId, propose.vote());
+            case Message.ProposeDigests propose -> votes(replicaId, propose.vote());
+            case Message.VoteMessage(var vote) -> votes(replicaId, vote);
+            case Message.Stop(var vote) when vote.replica() == replicaId -> stops(atMicros, replicaId, vote.slot());
+            case Message.Ping _ -> replicas.get(replicaId).pingedAt = now(replicaId);
+            case Message.Suspect(long membership, long regency) ->
+                suspects(atMicros, replicaId, new Slot(membership, regency + 1, 0));
+            default -> {}
         }
     }
 

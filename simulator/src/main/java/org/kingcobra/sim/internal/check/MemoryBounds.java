@@ -30,12 +30,11 @@ final class MemoryBounds implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Started started) {
-            stableBefore.put(started.replicaId(), stable.getOrDefault(started.replicaId(), 0L));
-        } else if (event instanceof CheckpointStable stable) {
-            onCheckpointStable(stable);
-        } else if (event instanceof UsageSampled sampled) {
-            onUsageSampled(sampled);
+        switch (event) {
+            case Started started -> stableBefore.put(started.replicaId(), stable.getOrDefault(started.replicaId(), 0L));
+            case CheckpointStable stable -> onCheckpointStable(stable);
+            case UsageSampled sampled -> onUsageSampled(sampled);
+            default -> {}
         }
     }
 

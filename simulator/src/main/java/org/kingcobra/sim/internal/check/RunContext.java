@@ -1,8 +1,6 @@
 package org.kingcobra.sim.internal.check;
 
-import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
-import java.math.RoundingMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -98,9 +96,8 @@ public record RunContext(
      */
     long openMax() {
         long interval = settings.checkpointInterval();
-        long batches =
-                LongMath.divide(settings.deferralBytesMax(), OrderSettings.BATCH_OVERHEAD_BYTES, RoundingMode.UP);
-        long longest = Math.max(1, LongMath.divide(batches, interval, RoundingMode.UP)) * interval;
+        long batches = Math.ceilDiv(settings.deferralBytesMax(), OrderSettings.BATCH_OVERHEAD_BYTES);
+        long longest = Math.max(1, Math.ceilDiv(batches, interval)) * interval;
         return openMin() / interval * longest + openMin() % interval;
     }
 

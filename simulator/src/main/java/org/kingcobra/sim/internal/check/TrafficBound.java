@@ -62,20 +62,22 @@ public final class TrafficBound implements Observer {
         if (event.atMicros() >= untilMicros) {
             return;
         }
-        if (event instanceof SimEvent.ClientMisbehaved) {
-            untilMicros = 0;
-        } else if (event instanceof SimEvent.Signed signed
-                && pending.add(signed.envelope().bytes())) {
-            payloadBytes += signed.envelope().bytes().size();
-        } else if (event instanceof SimEvent.Executed executed && executed.sequence() > sequence) {
-            sequence = executed.sequence();
-            for (ByteString envelope : executed.envelopes()) {
-                payloadBytes += pending.remove(envelope) ? 0 : envelope.size();
+        switch (event) {
+            case SimEvent.ClientMisbehaved _ -> untilMicros = 0;
+            case SimEvent.Signed signed
+            when pending.add(signed.envelope().bytes()) ->
+                payloadBytes += signed.envelope().bytes().size();
+            case SimEvent.Executed executed
+            when executed.sequence() > sequence -> {
+                sequence = executed.sequence();
+                for (ByteString envelope : executed.envelopes()) {
+                    payloadBytes += pending.remove(envelope) ? 0 : envelope.size();
+                }
             }
-        } else if (event instanceof SimEvent.Sent sent
-                && Math.max(sent.from(), sent.to()) < replicas
-                && !(sent.message() instanceof SimMessage.Transfer)) {
-            onSent(sent);
+            case SimEvent.Sent sent
+            when Math.max(sent.from(), sent.to()) < replicas && !(sent.message() instanceof SimMessage.Transfer) ->
+                onSent(sent);
+            default -> {}
         }
     }
 

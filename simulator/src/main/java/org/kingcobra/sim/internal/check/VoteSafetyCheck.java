@@ -88,12 +88,12 @@ final class VoteSafetyCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-            onSent(sent.atMicros(), sent.from(), ordering.message());
-        } else if (event instanceof Started started) {
-            onStarted(started);
-        } else if (event instanceof RunEnded ended) {
-            onRunEnded(ended);
+        switch (event) {
+            case Sent(long atMicros, int from, var _, SimMessage.Ordering(var message)) ->
+                onSent(atMicros, from, message);
+            case Started started -> onStarted(started);
+            case RunEnded ended -> onRunEnded(ended);
+            default -> {}
         }
     }
 
@@ -295,21 +295,18 @@ final class VoteSafetyCheck implements Check {
         }
 
         void add(LogRecord entry) {
-            if (entry instanceof LogRecord.Wrote wrote) {
-                keep(wrote.write());
-            } else if (entry instanceof LogRecord.Accepted accepted) {
-                keep(accepted.accept());
-            } else if (entry instanceof LogRecord.Stopped stop) {
-                stopped.merge(
-                        stop.stop().slot().membership(), stop.stop().slot().regency(), Math::max);
-                keep(stop.stop());
-            } else if (entry instanceof LogRecord.Led lead) {
-                led.merge(
-                        new Term(replicaId, lead.regency().membership()),
-                        lead.regency().regency(),
-                        Math::max);
-            } else if (entry instanceof LogRecord.Decided decision) {
-                decided.add(decision.decision().sequence());
+            switch (entry) {
+                case LogRecord.Wrote wrote -> keep(wrote.write());
+                case LogRecord.Accepted accepted -> keep(accepted.accept());
+                case LogRecord.Stopped(var stop) -> {
+                    stopped.merge(stop.slot().membership(), stop.slot().regency(), Math::max);
+                    keep(stop);
+                }
+                case LogRecord.Led(var regency) ->
+                    led.merge(new Term(replicaId, regency.membership()), regency.regency(), Math::max);
+                case LogRecord.Decided decision ->
+                    decided.add(decision.decision().sequence());
+                default -> {}
             }
         }
 
@@ -388,7 +385,7 @@ final class VoteSafetyCheck implements Check {
                 }
             }
             here.add(new Count(vote.slot().regency(), vote.digest()));
-            return here.get(here.size() - 1);
+            return here.getLast();
         }
 
         /** The replicas that have written the vote's value in its regency. */

@@ -47,12 +47,12 @@ final class VoterConsistencyCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Judged judged) {
-            onJudged(judged);
-        } else if (event instanceof Executed executed) {
-            onExecuted(executed);
-        } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-            onSent(sent.atMicros(), sent.from(), ordering.message());
+        switch (event) {
+            case Judged judged -> onJudged(judged);
+            case Executed executed -> onExecuted(executed);
+            case Sent(long atMicros, int from, var _, SimMessage.Ordering(var message)) ->
+                onSent(atMicros, from, message);
+            default -> {}
         }
     }
 

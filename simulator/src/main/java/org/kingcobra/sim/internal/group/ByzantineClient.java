@@ -170,10 +170,11 @@ final class ByzantineClient {
     /** Sends a read that no replica will ever be able to answer. */
     private void askForTheFuture(RequestedOperation operation) {
         for (int replicaId = 0; replicaId < replicas(); replicaId++) {
-            group.transport().send(
-                    role.node(),
-                    replicaId,
-                    new SimMessage.Read(random().nextLong(), Long.MAX_VALUE, Optional.of(operation)));
+            group.transport()
+                    .send(
+                            role.node(),
+                            replicaId,
+                            new SimMessage.Read(random().nextLong(), Long.MAX_VALUE, Optional.of(operation)));
         }
     }
 

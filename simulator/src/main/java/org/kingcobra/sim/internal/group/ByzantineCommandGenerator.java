@@ -53,19 +53,22 @@ public final class ByzantineCommandGenerator implements Observer {
         if (!isWatching) {
             return;
         }
-        if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-            Votes.in(ordering.message()).ifPresent(material::add);
-        } else if (event instanceof ReplyReceived received) {
-            material.add(received.reply());
-        } else if (event instanceof Executed executed && executed.sequence() > seenSequence) {
-            seenSequence = executed.sequence();
-            executed.envelopes().stream()
-                    .flatMap(bytes -> group.identities().envelopes().check(bytes).toOptional().stream())
-                    .flatMap(envelope -> envelope.operations().stream())
-                    .filter(operation -> operation.service() == CoreRequests.TAG)
-                    .map(operation -> CoreModel.parse(operation.payload()))
-                    .filter(command -> !command.hasRead())
-                    .forEach(material::add);
+        switch (event) {
+            case Sent(var _, var _, var _, SimMessage.Ordering(var message)) ->
+                Votes.in(message).ifPresent(material::add);
+            case ReplyReceived received -> material.add(received.reply());
+            case Executed executed
+            when executed.sequence() > seenSequence -> {
+                seenSequence = executed.sequence();
+                executed.envelopes().stream()
+                        .flatMap(bytes -> group.identities().envelopes().check(bytes).toOptional().stream())
+                        .flatMap(envelope -> envelope.operations().stream())
+                        .filter(operation -> operation.service() == CoreRequests.TAG)
+                        .map(operation -> CoreModel.parse(operation.payload()))
+                        .filter(command -> !command.hasRead())
+                        .forEach(material::add);
+            }
+            default -> {}
         }
     }
 

@@ -42,8 +42,11 @@ final class ChainCheck {
                         .chain()
                         .numbered(newest.number())
                         .equals(Optional.of(newest))) {
-            group.log().violate(
-                    VOTERS_ARE_CONSISTENT, node, "it believes in " + newest + ", which the group has not ordered");
+            group.log()
+                    .violate(
+                            VOTERS_ARE_CONSISTENT,
+                            node,
+                            "it believes in " + newest + ", which the group has not ordered");
         }
     }
 }

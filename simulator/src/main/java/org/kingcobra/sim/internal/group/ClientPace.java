@@ -11,7 +11,8 @@ import org.kingcobra.bft.internal.order.OrderSettings;
  * @param envelopesInFlight the most envelopes that it awaits at a time
  * @param instances the number of instances that send its envelopes
  */
-public record ClientPace(long thinkMeanMicros, long retryMicros, long timeoutMicros, int envelopesInFlight, int instances) {
+public record ClientPace(
+        long thinkMeanMicros, long retryMicros, long timeoutMicros, int envelopesInFlight, int instances) {
     /** A timeout beyond the end of any run. An operation that is unanswered at the end is a violation. */
     static final long NEVER_MICROS = Long.MAX_VALUE / 4;
 
@@ -25,7 +26,7 @@ public record ClientPace(long thinkMeanMicros, long retryMicros, long timeoutMic
     }
 
     /** How long it waits for the answers to a fast read before it asks again. */
-    long readMicros() {
+    public long readMicros() {
         return retryMicros / 8;
     }
 

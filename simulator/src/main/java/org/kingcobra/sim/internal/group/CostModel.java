@@ -68,16 +68,14 @@ public final class CostModel {
     /** A replica verifies each envelope once while it is pending. A decided batch needs no check. */
     void received(SimMessage message) {
         sent(message);
-        if (message instanceof SimMessage.Request request) {
-            verify(request.bytes());
-        } else if (message instanceof SimMessage.Ordering ordering) {
-            if (ordering.message() instanceof Message.Forward forward) {
-                verify(forward.envelope());
-            } else if (ordering.message() instanceof Message.Propose propose) {
+        switch (message) {
+            case SimMessage.Request(ByteString envelope) -> verify(envelope);
+            case SimMessage.Ordering(Message.Forward forward) -> verify(forward.envelope());
+            case SimMessage.Ordering(Message.Propose propose) ->
                 propose.batch().envelopes().forEach(this::verify);
-            } else if (ordering.message() instanceof Message.FoundBatch found) {
+            case SimMessage.Ordering(Message.FoundBatch found) ->
                 found.batch().envelopes().forEach(this::verify);
-            }
+            default -> {}
         }
     }
 
@@ -106,41 +104,40 @@ public final class CostModel {
      * encoded.
      */
     static long payloadBytes(SimMessage message) {
-        if (message instanceof SimMessage.Ordering ordering) {
-            return payloadBytes(ordering.message());
-        } else if (message instanceof SimMessage.Transfer transfer) {
-            return payloadBytes(transfer.message());
-        } else if (message instanceof SimMessage.Answer answer) {
-            return answer.reply().getLeaf().size();
-        }
-        return message instanceof SimMessage.Request request ? request.bytes().size() : 0;
+        return switch (message) {
+            case SimMessage.Ordering(var ordering) -> payloadBytes(ordering);
+            case SimMessage.Transfer(var transfer) -> payloadBytes(transfer);
+            case SimMessage.Answer(var reply) -> reply.getLeaf().size();
+            case SimMessage.Request(var bytes) -> bytes.size();
+            case SimMessage.Hint _,
+                    SimMessage.EventHint _,
+                    SimMessage.Read _,
+                    SimMessage.Refusal _,
+                    SimMessage.Spent _,
+                    SimMessage.ReadAnswer _ -> 0;
+        };
     }
 
     private static long payloadBytes(Message message) {
-        if (message instanceof Message.Propose propose) {
-            return propose.batch().bytes();
-        } else if (message instanceof Message.ProposeDigests propose) {
-            return (long) Digest.BYTES * propose.envelopes().size();
-        } else if (message instanceof Message.FoundBatch found) {
-            return found.batch().bytes();
-        } else if (message instanceof Message.Decided decided) {
-            return decided.batch().bytes();
-        } else if (message instanceof Message.StopData stopData) {
-            return stopData.data().body().size();
-        } else if (message instanceof Message.Sync sync) {
-            return sync.proofs().stream()
-                    .mapToLong(proof -> proof.body().size())
-                    .sum();
-        }
-        return message instanceof Message.Forward forward ? forward.envelope().size() : 0;
+        return switch (message) {
+            case Message.Propose propose -> propose.batch().bytes();
+            case Message.ProposeDigests propose ->
+                (long) Digest.BYTES * propose.envelopes().size();
+            case Message.FoundBatch found -> found.batch().bytes();
+            case Message.Decided decided -> decided.batch().bytes();
+            case Message.StopData(var data) -> data.body().size();
+            case Message.Sync sync ->
+                sync.proofs().stream().mapToLong(proof -> proof.body().size()).sum();
+            case Message.Forward(var envelope) -> envelope.size();
+            default -> 0;
+        };
     }
 
     private static long payloadBytes(TransferMessage message) {
-        if (message instanceof TransferMessage.FoundChunk chunk) {
-            return chunk.bytes().size();
-        }
-        return message instanceof TransferMessage.FoundLinks links
-                ? links.page().size()
-                : 0;
+        return switch (message) {
+            case TransferMessage.FoundChunk chunk -> chunk.bytes().size();
+            case TransferMessage.FoundLinks(ByteString page) -> page.size();
+            default -> 0;
+        };
     }
 }

@@ -31,20 +31,24 @@ final class Fingerprint {
 
     /** The fields that are not among the message's bytes. */
     private static List<Object> numbersOf(SimMessage message) {
-        if (message instanceof SimMessage.Hint leader) {
-            return List.of(leader.hint().membership(), leader.hint().leader());
-        } else if (message instanceof SimMessage.Refusal refusal) {
-            return List.of(refusal.busy().firstOperation());
-        } else if (message instanceof SimMessage.Spent spent) {
-            return List.of(spent.notice().envelope().firstOperation());
-        } else if (message instanceof SimMessage.Read read) {
-            int service = read.operation().map(RequestedOperation::service).orElse(-1);
-            return List.of(read.number(), read.minimum(), service);
-        } else if (message instanceof SimMessage.ReadAnswer response) {
-            ReadMark mark = response.answer().mark();
-            boolean isFinal = response.answer().isFinal();
-            return List.of(response.number(), mark.membership(), mark.accepted(), mark.executed(), isFinal);
-        }
-        return List.of();
+        return switch (message) {
+            case SimMessage.Hint(var hint) -> List.of(hint.membership(), hint.leader());
+            case SimMessage.Refusal(var busy) -> List.of(busy.firstOperation());
+            case SimMessage.Spent(var notice) -> List.of(notice.envelope().firstOperation());
+            case SimMessage.Read(long number, long minimum, var operation) -> {
+                int service = operation.map(RequestedOperation::service).orElse(-1);
+                yield List.of(number, minimum, service);
+            }
+            case SimMessage.ReadAnswer(long number, var answer) -> {
+                ReadMark mark = answer.mark();
+                boolean isFinal = answer.isFinal();
+                yield List.of(number, mark.membership(), mark.accepted(), mark.executed(), isFinal);
+            }
+            case SimMessage.Ordering _,
+                    SimMessage.Transfer _,
+                    SimMessage.Request _,
+                    SimMessage.Answer _,
+                    SimMessage.EventHint _ -> List.of();
+        };
     }
 }

@@ -43,7 +43,9 @@ public final class GroupProgress implements Observer {
     }
 
     private void keepIfEvent(BatchOutcome.Answer leaf) {
-        leaf.topic().ifPresent(topic -> publishedEvents.put(topic, ExecutorOutput.leaf(leaf).getEvent().getPayload()));
+        leaf.topic()
+                .ifPresent(topic -> publishedEvents.put(
+                        topic, ExecutorOutput.leaf(leaf).getEvent().getPayload()));
     }
 
     /** The last sequence that any correct replica has ever executed. */

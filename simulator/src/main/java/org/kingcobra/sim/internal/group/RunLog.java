@@ -48,37 +48,31 @@ public final class RunLog {
     }
 
     private void trace(SimEvent event) {
-        if (event instanceof Executed executed) {
-            add(
-                    TraceEvent.EXECUTED,
-                    executed.replicaId(),
-                    executed.sequence(),
-                    executed.chainHead().bytes());
-        } else if (event instanceof Restored restored) {
-            add(
-                    TraceEvent.RESTORED,
-                    restored.replicaId(),
-                    restored.sequence(),
-                    restored.chainHead().bytes());
-        } else if (event instanceof Reported reported) {
-            Evidence found = reported.evidence();
-            add(
-                    TraceEvent.REPORTED,
-                    reported.replicaId(),
-                    found.accused(),
-                    found instanceof Evidence.Equivocation ? 1 : 0);
-        } else if (event instanceof Crashed crashed) {
-            add(TraceEvent.CRASHED, crashed.replicaId(), 0, 0);
-        } else if (event instanceof Answered answered) {
-            add(TraceEvent.ANSWERED, answered.node(), answered.first().number(), answered.leaf());
-        } else if (event instanceof Read read) {
-            add(TraceEvent.READ, read.node(), read.askedMicros(), read.reply().result());
-        } else if (event instanceof Blamed blamed) {
-            add(
-                    TraceEvent.BLAMED,
-                    blamed.node(),
-                    blamed.fault().replica(),
-                    blamed.fault().isProof() ? 1 : 0);
+        switch (event) {
+            case Executed executed ->
+                add(
+                        TraceEvent.EXECUTED,
+                        executed.replicaId(),
+                        executed.sequence(),
+                        executed.chainHead().bytes());
+            case Restored(var _, int replicaId, long sequence, var chainHead) ->
+                add(TraceEvent.RESTORED, replicaId, sequence, chainHead.bytes());
+            case Reported(var _, int replicaId, var evidence) -> {
+                Evidence found = evidence;
+                add(TraceEvent.REPORTED, replicaId, found.accused(), found instanceof Evidence.Equivocation ? 1 : 0);
+            }
+            case Crashed crashed -> add(TraceEvent.CRASHED, crashed.replicaId(), 0, 0);
+            case Answered answered ->
+                add(TraceEvent.ANSWERED, answered.node(), answered.first().number(), answered.leaf());
+            case Read read ->
+                add(
+                        TraceEvent.READ,
+                        read.node(),
+                        read.askedMicros(),
+                        read.reply().result());
+            case Blamed(var _, int node, var fault) ->
+                add(TraceEvent.BLAMED, node, fault.replica(), fault.isProof() ? 1 : 0);
+            default -> {}
         }
     }
 

@@ -154,8 +154,8 @@ public final class SimClient {
         this.turns = group.random("instances of " + role.node());
         this.audits = group.random("audits of " + role.node());
         this.withdrawals = group.random("withdrawals of " + role.node());
-        this.notSent = new NotSentCheck(() -> group.log().violate(
-                CORRECT_REPLIES, role.node(), "the client has signed a command that it reported as not sent"));
+        this.notSent = new NotSentCheck(() -> group.log()
+                .violate(CORRECT_REPLIES, role.node(), "the client has signed a command that it reported as not sent"));
         for (int i = 0; i < pace.instances(); i++) {
             cores.add(newCore());
         }
@@ -468,13 +468,32 @@ public final class SimClient {
     private void performEffectsOf(ClientCore<Caller> core) {
         List<ClientEffect.Withdrawn<Caller>> expired = new ArrayList<>();
         for (ClientEffect<Caller> effect : core.takeEffects()) {
-            if (effect instanceof ClientEffect.Withdrawn<Caller> call) {
-                expired.add(call);
-            } else if (effect instanceof ClientEffect.Shed<Caller> shed) {
-                group.marks().reach(Mark.CALL_SHED);
-                expired.add(new ClientEffect.Withdrawn<>(shed.caller(), Optional.empty(), /* wasOverloaded= */ true));
-            } else {
-                perform(effect);
+            switch (effect) {
+                case ClientEffect.Send<Caller> send -> sendNew(send);
+                case ClientEffect.Repeat(ByteString envelope) -> {
+                    group.marks().reach(Mark.CLIENT_RETRIED);
+                    send(envelope);
+                }
+                case ClientEffect.Resend(int replica, ByteString envelope) -> send(replica, envelope);
+                case ClientEffect.SendRead<Caller> read -> sendRead(read);
+                case ClientEffect.ReadDone(var _, Reply reply) -> believeRead(reply);
+                case ClientEffect.Answered<Caller> answered -> believe(answered);
+                case ClientEffect.Withdrawn<Caller> call -> expired.add(call);
+                case ClientEffect.Shed(Caller caller) -> {
+                    group.marks().reach(Mark.CALL_SHED);
+                    expired.add(new ClientEffect.Withdrawn<>(caller, Optional.empty(), /* wasOverloaded= */ true));
+                }
+                case ClientEffect.Blame(var fault) -> {
+                    if (honest) {
+                        group.log().publish(new Blamed(group.nowMicros(), role.node(), fault));
+                    }
+                }
+                // These operations stay unanswered.
+                case ClientEffect.Undecided<Caller> _, ClientEffect.Unsigned<Caller> _ -> {}
+                // A simulated client keeps no log, and asks for no receipts.
+                case ClientEffect.Overloaded<Caller> _,
+                        ClientEffect.Unasked<Caller> _,
+                        ClientEffect.Attested<Caller> _ -> {}
             }
         }
         if (!expired.isEmpty()) {
@@ -504,50 +523,45 @@ public final class SimClient {
         }
     }
 
-    private void perform(ClientEffect<Caller> effect) {
-        if (effect instanceof ClientEffect.Send<Caller> send) {
-            ByteString bytes = send.envelope();
-            byzantine.remember(bytes);
-            Envelope envelope = group.identities().read(bytes);
-            if (envelope.deadlineMicros() < 0) {
-                group.marks().reach(Mark.ENVELOPE_WITHDRAWN);
-            }
-            notSent.signed(envelope, send.operations());
-            group.log().publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
-            if (send.recipients().isEmpty()) {
-                send(bytes);
-            }
-            send.recipients().forEach(replica -> send(replica, bytes));
-        } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
-            group.marks().reach(Mark.CLIENT_RETRIED);
-            send(repeat.envelope());
-        } else if (effect instanceof ClientEffect.Resend<Caller> resend) {
-            send(resend.replica(), resend.envelope());
-        } else if (effect instanceof ClientEffect.SendRead<Caller> read) {
-            if (readAnswers.asked(read) > configuration().size().oneCorrect()) {
-                group.marks().reach(Mark.READ_ASKED_ALL);
-            }
-            group.transport().send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
-        } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
-            readAnswers
-                    .objection(configuration().size())
-                    .ifPresent(why -> group.log().violate(LINEARIZABILITY, node(), "it believes a fast read, but " + why));
-            endRead(read.reply());
-            start();
-            endIfDone();
-        } else if (effect instanceof ClientEffect.Answered<Caller> answered) {
-            believe(answered);
-        } else if (effect instanceof ClientEffect.Blame<Caller> blame && honest) {
-            group.log().publish(new Blamed(group.nowMicros(), role.node(), blame.fault()));
-        } // An unreadable reply may be a link's fault, and an undecided operation stays unanswered.
+    private void sendNew(ClientEffect.Send<Caller> send) {
+        ByteString bytes = send.envelope();
+        byzantine.remember(bytes);
+        Envelope envelope = group.identities().read(bytes);
+        if (envelope.deadlineMicros() < 0) {
+            group.marks().reach(Mark.ENVELOPE_WITHDRAWN);
+        }
+        notSent.signed(envelope, send.operations());
+        group.log().publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
+        if (send.recipients().isEmpty()) {
+            send(bytes);
+        }
+        send.recipients().forEach(replica -> send(replica, bytes));
+    }
+
+    private void sendRead(ClientEffect.SendRead<Caller> read) {
+        if (readAnswers.asked(read) > configuration().size().oneCorrect()) {
+            group.marks().reach(Mark.READ_ASKED_ALL);
+        }
+        group.transport()
+                .send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
+    }
+
+    private void believeRead(Reply reply) {
+        readAnswers
+                .objection(configuration().size())
+                .ifPresent(why -> group.log().violate(LINEARIZABILITY, node(), "it believes a fast read, but " + why));
+        endRead(reply);
+        start();
+        endIfDone();
     }
 
     private void endRead(Reply reply) {
         reading.filter(read -> !reply.is(CoreStatus.RESULT_FORGOTTEN) && !reply.is(CoreStatus.CONFLICT))
                 .ifPresent(read -> {
                     group.marks().reach(Mark.READ_FAST);
-                    group.log().publish(
-                            new Read(node(), role.id(), read.sinceMicros(), group.nowMicros(), read.query(), reply));
+                    group.log()
+                            .publish(new Read(
+                                    node(), role.id(), read.sinceMicros(), group.nowMicros(), read.query(), reply));
                 });
         reading = Optional.empty();
     }
@@ -566,32 +580,34 @@ public final class SimClient {
     }
 
     void receive(int from, SimMessage message) {
-        boolean isReplica = configuration().votes(from);
-        if (message instanceof SimMessage.Transfer transfer
-                && transfer.message() instanceof TransferMessage.FoundLinks links) {
-            chain = chain.extendedBy(links.page(), group.identities().keys());
+        if (message instanceof SimMessage.Transfer(TransferMessage.FoundLinks(ByteString page))) {
+            chain = chain.extendedBy(page, group.identities().keys());
             new ChainCheck(group).verifyLearned(node(), chain);
             cores.forEach(core -> core.flush(group.nowMicros()));
             perform();
-        } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
-            readAnswers.received(from, answer.number(), answer.answer());
-            ReplicaNotice notice = new ReplicaNotice.ReadReply(answer.number(), answer.answer());
-            cores.forEach(core -> core.receive(from, notice, group.nowMicros()));
-            perform();
-        } else if (isReplica && message instanceof SimMessage.Refusal refusal) {
-            cores.forEach(core -> core.receive(from, refusal.busy(), group.nowMicros()));
-            perform();
-        } else if (isReplica && message instanceof SimMessage.Spent spent) {
-            cores.forEach(core -> core.receive(from, spent.notice(), group.nowMicros()));
-            perform();
-        } else if (isReplica && message instanceof SimMessage.Hint leader) {
-            cores.forEach(core -> core.receive(from, new ReplicaNotice.Leader(leader.hint()), group.nowMicros()));
-            perform();
-        } else if (isReplica && message instanceof SimMessage.EventHint events) {
-            hear(from, events.hint());
-        } else if (isReplica && message instanceof SimMessage.Answer answer) {
-            route(from, answer.reply());
+        } else if (configuration().votes(from)) {
+            receiveFromVoter(from, message);
         }
+    }
+
+    private void receiveFromVoter(int from, SimMessage message) {
+        switch (message) {
+            case SimMessage.ReadAnswer(long number, var answer) -> {
+                readAnswers.received(from, number, answer);
+                passOn(from, new ReplicaNotice.ReadReply(number, answer));
+            }
+            case SimMessage.Refusal(var busy) -> passOn(from, busy);
+            case SimMessage.Spent(var notice) -> passOn(from, notice);
+            case SimMessage.Hint(var hint) -> passOn(from, new ReplicaNotice.Leader(hint));
+            case SimMessage.EventHint(var hint) -> hear(from, hint);
+            case SimMessage.Answer(var reply) -> route(from, reply);
+            case SimMessage.Ordering _, SimMessage.Transfer _, SimMessage.Request _, SimMessage.Read _ -> {}
+        }
+    }
+
+    private void passOn(int from, ReplicaNotice notice) {
+        cores.forEach(core -> core.receive(from, notice, group.nowMicros()));
+        perform();
     }
 
     /** A reply goes to the instance that it names, as on that instance's connection. One that has ended gets nothing. */
@@ -615,8 +631,9 @@ public final class SimClient {
     private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer answer) {
         long first = answer.firstOperation();
         if (honest && !answer.settlesNothing() && core.listensTo(from, first, group.nowMicros())) {
-            group.log().publish(new ReplyReceived(
-                    group.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
+            group.log()
+                    .publish(new ReplyReceived(
+                            group.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
         }
         core.receive(from, reply, group.nowMicros());
         perform();
@@ -636,8 +653,9 @@ public final class SimClient {
         }
         if (honest) {
 
-            group.log().publish(new Answered(
-                    group.nowMicros(), role.node(), answered.first(), answered.replies(), answered.leaf()));
+            group.log()
+                    .publish(new Answered(
+                            group.nowMicros(), role.node(), answered.first(), answered.replies(), answered.leaf()));
         }
         for (int i = 0; i < answered.callers().size(); i++) {
             Caller caller = answered.callers().get(i);

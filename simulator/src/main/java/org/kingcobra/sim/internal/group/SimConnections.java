@@ -1,7 +1,5 @@
 package org.kingcobra.sim.internal.group;
 
-import com.google.common.math.LongMath;
-import java.math.RoundingMode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -173,7 +171,7 @@ public final class SimConnections implements SimNetwork.Carrier<SimMessage> {
         long nextMicros = Long.MAX_VALUE;
         for (Flow flow : busy) {
             long unsent = flow.frames.element().microbits() - flow.sentMicrobits;
-            nextMicros = Math.min(nextMicros, LongMath.divide(unsent, flow.bitsPerSecond, RoundingMode.UP));
+            nextMicros = Math.min(nextMicros, Math.ceilDiv(unsent, flow.bitsPerSecond));
         }
         queue.after(nextMicros, () -> {
             if (plan == plans) {

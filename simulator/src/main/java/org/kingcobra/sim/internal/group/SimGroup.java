@@ -43,7 +43,8 @@ public final class SimGroup {
     private final Marks marks = new Marks();
     private final List<SimReplica> replicas = new ArrayList<>();
     private final SimClients clients = new SimClients();
-    private final FaultBudget faulty = new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
+    private final FaultBudget faulty =
+            new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
     private final GroupProgress progress = new GroupProgress(replicas, faulty);
     private final GroupIdentities identities;
     private final SimReleases releases;
@@ -63,7 +64,8 @@ public final class SimGroup {
         this.seed = seed;
         this.shape = shape;
         this.setup = setup;
-        identities = setup.map(given -> new GroupIdentities(given, shape)).orElseGet(() -> new GroupIdentities(seed, shape));
+        identities =
+                setup.map(given -> new GroupIdentities(given, shape)).orElseGet(() -> new GroupIdentities(seed, shape));
         releases = new SimReleases(this);
         rogueCommands = new ByzantineCommandGenerator(this);
         log.observe(progress); // It is the first observer, so all others see it up to date.
@@ -72,7 +74,8 @@ public final class SimGroup {
         network.watch(log::passed);
         transport = new SimTransport(this, queue);
         machines = new SimMachines(this, queue);
-        Setting setting = identities.setting(shape.size(), queue::nowMicros, shape.deployment().clockMicros());
+        Setting setting = identities.setting(
+                shape.size(), queue::nowMicros, shape.deployment().clockMicros());
         session = shape.workload().begin(setting);
         services = new SimServices(this, setting);
         for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {

@@ -133,7 +133,8 @@ public final class SimHistory {
 
         @Override
         public long read() {
-            return TimeUnit.MICROSECONDS.toNanos(group.replica(replicaId).clock().nowMicros());
+            return TimeUnit.MICROSECONDS.toNanos(
+                    group.replica(replicaId).clock().nowMicros());
         }
 
         @Override
@@ -179,12 +180,13 @@ public final class SimHistory {
         @Override
         public void holds(long first, long bytes, Usage usage) {
             if (first < firstBatch) {
-                group.log().violate(new Violation(
-                        TRUE_RECORDS,
-                        group.nowMicros(),
-                        replicaId,
-                        first,
-                        "it forgets that it has deleted old batches"));
+                group.log()
+                        .violate(new Violation(
+                                TRUE_RECORDS,
+                                group.nowMicros(),
+                                replicaId,
+                                first,
+                                "it forgets that it has deleted old batches"));
             }
             firstBatch = first;
         }

@@ -108,7 +108,9 @@ public final class SimMachines {
 
     /** Starts a replica with its folder as it is, as soon as its machine is not paused. */
     public void startReplica(int replicaId) {
-        group.replica(replicaId).clock().run(() -> guard(replicaId, group.replica(replicaId), group.replica(replicaId)::start));
+        group.replica(replicaId)
+                .clock()
+                .run(() -> guard(replicaId, group.replica(replicaId), group.replica(replicaId)::start));
     }
 
     /** Runs an action of a replica. Any exception stops that replica, and does not reach the caller. */
@@ -147,14 +149,22 @@ public final class SimMachines {
     private void stopIncompatible(int replicaId, SimReplica replica, IncompatibleServicesException incompatible) {
         if (replica == group.replica(replicaId) && group.releases().halts(replicaId)) {
             replica.node().stop();
-        } else if (group.workload().isUpgraded() && incompatible.lacksVersion() && !group.services().isUpgraded(replicaId)) {
+        } else if (group.workload().isUpgraded()
+                && incompatible.lacksVersion()
+                && !group.services().isUpgraded(replicaId)) {
             group.log().publish(new VersionMissing(group.nowMicros(), replicaId));
         } else if (group.workload().isUpgraded() && !group.faultBudget().isByzantine(replicaId)) {
-            group.log().violate(Violation.ofIncompatibleRelease(
-                    group.nowMicros(), replicaId, replica.executed(), incompatible.getMessage()));
+            group.log()
+                    .violate(Violation.ofIncompatibleRelease(
+                            group.nowMicros(), replicaId, replica.executed(), incompatible.getMessage()));
         } else if (!group.faultBudget().isByzantine(replicaId)) {
-            group.log().violate(new Violation(
-                    AGREEMENT, group.nowMicros(), replicaId, replica.executed(), "it stops: " + incompatible.getMessage()));
+            group.log()
+                    .violate(new Violation(
+                            AGREEMENT,
+                            group.nowMicros(),
+                            replicaId,
+                            replica.executed(),
+                            "it stops: " + incompatible.getMessage()));
         }
         if (replica == group.replica(replicaId)) {
             crash(replicaId);

@@ -112,7 +112,10 @@ public final class SimReleases {
     }
 
     private List<ServiceProto> servicesOf(long release) {
-        BatchExecutor executor = group.services().newExecutor(group.session().mountsIn((int) release), group.services().executorOptions());
+        BatchExecutor executor = group.services()
+                .newExecutor(
+                        group.session().mountsIn((int) release),
+                        group.services().executorOptions());
         return CoreModel.parse(executor.announcement()).getAnnounce().getServicesList();
     }
 
@@ -156,8 +159,11 @@ public final class SimReleases {
         }
         int writer = LogSalvage.lastRelease(disk).orElse(installed(replicaId));
         if (opens && (writer > own.release() || (writer < own.release() && switchedAt == Long.MAX_VALUE))) {
-            group.log().violate(
-                    RELEASE_SWITCH, replicaId, "release " + own.release() + " opens a folder of release " + writer);
+            group.log()
+                    .violate(
+                            RELEASE_SWITCH,
+                            replicaId,
+                            "release " + own.release() + " opens a folder of release " + writer);
         } else if (!opens) {
             group.marks().reach(own.release() == first ? Mark.OLD_RELEASE_REFUSED : Mark.EARLY_RELEASE_REFUSED);
         }
@@ -207,11 +213,12 @@ public final class SimReleases {
                     && group.network().reaches(asker, peer)
                     && group.network().reaches(peer, asker)) {
                 ClientId key = group.identities().replica(asker).id();
-                group.machines().guard(
-                        peer,
-                        donor,
-                        () -> response.mergeFrom(
-                                donor.answerBackup(key, request.build()).build()));
+                group.machines()
+                        .guard(
+                                peer,
+                                donor,
+                                () -> response.mergeFrom(
+                                        donor.answerBackup(key, request.build()).build()));
             }
             return CompletableFuture.completedFuture(response.build());
         }

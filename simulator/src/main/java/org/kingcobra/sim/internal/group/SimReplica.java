@@ -146,7 +146,8 @@ public final class SimReplica {
         this(group, replicaId, clock, disk, new EchoLog(), group.random("replica " + replicaId));
     }
 
-    private SimReplica(SimGroup group, int replicaId, SimClock clock, SimDisk disk, EchoLog echoes, RandomStream nonces) {
+    private SimReplica(
+            SimGroup group, int replicaId, SimClock clock, SimDisk disk, EchoLog echoes, RandomStream nonces) {
         this.disk = disk;
         this.echoes = echoes;
         this.nonces = nonces;
@@ -171,8 +172,8 @@ public final class SimReplica {
     }
 
     /** A second replica with the same id, key and clock, and a disk of its own. */
-    public SimReplica twin() {
-        return new SimReplica(group, replicaId, clock, group.machines().newDisk("twin disk " + replicaId), echoes, nonces);
+    public SimReplica twin(SimDisk own) {
+        return new SimReplica(group, replicaId, clock, own, echoes, nonces);
     }
 
     public SimClock clock() {
@@ -306,10 +307,8 @@ public final class SimReplica {
         budgets = new SimBudgets(group, replicaId, clock, this::offer);
         catchUp = new CatchUpCheck(group.settings().leaderTimeoutMicros(), clock.nowMicros());
         ReplicaConfig config = config();
-        LogSettings log = new LogSettings(
-                logOwner(), nonces.nextLong(), SimDisk.SEGMENT_BYTES, SimDisk.RING, release);
-        Digest nonce =
-                Digest.hasher().add(replicaId).add(nonces.nextLong()).digest();
+        LogSettings log = new LogSettings(logOwner(), nonces.nextLong(), SimDisk.SEGMENT_BYTES, SimDisk.RING, release);
+        Digest nonce = Digest.hasher().add(replicaId).add(nonces.nextLong()).digest();
         Durability durability = group.deployment().durability();
         Optional<Boot> start = distrust.isPresent()
                 ? Boot.amnesiac(disk, log, durability, config, new Boot.Amnesia(nonce, distrust.get()))
@@ -318,7 +317,9 @@ public final class SimReplica {
             runs++;
             latestIncarnation = start.get().incarnation().nonce();
             wakeAtMicros = Long.MAX_VALUE;
-            group.log().publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
+            group.log()
+                    .publish(new Started(
+                            group.nowMicros(), replicaId, start.get().incarnation()));
             long highestLogged = start.get().highestSequence();
             splits = new SplitWatch(group, replicaId);
             Io io = new Io();
@@ -469,31 +470,46 @@ public final class SimReplica {
             return; // Admitting the link has sent a message, at which a planned crash was due.
         }
         costs.received(message);
-        if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
-            ReplicaNode receiver = node();
-            if (ordering.message() instanceof Message.Status status && hears()) {
-                catchUp.received(from, status);
-            }
-            order().ifPresent(order ->
-                    splits.received(from, ordering.message(), order.membership().voters()));
-            budgets.deliver(from, ordering, receiver);
-            if (ordering.message() instanceof Message.Echo echo) {
-                echoes.received(from, receiver.awakeMicros() - echo.sentMicros());
-                echoes.reported(from, echo.syncMicros());
-            }
-        } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
-            budgets.deliver(from, transfer, node());
-        } else if (message instanceof SimMessage.Request request
-                && !replies.router().onRequest(request.bytes())) {
+        boolean isOfPeer = group.isReplica(from);
+        switch (message) {
+            case SimMessage.Ordering ordering when isOfPeer -> deliver(from, ordering);
+            case SimMessage.Transfer transfer when isOfPeer -> budgets.deliver(from, transfer, node());
+            case SimMessage.Request request -> submit(from, request);
+            case SimMessage.Read read when !isOfPeer -> node().read(replies.answerable(from, read), clock.nowMicros());
+            // A node of the wrong kind has sent these.
+            case SimMessage.Ordering _, SimMessage.Transfer _, SimMessage.Read _ -> {}
+            // Only clients take these.
+            case SimMessage.Answer _,
+                    SimMessage.ReadAnswer _,
+                    SimMessage.Hint _,
+                    SimMessage.EventHint _,
+                    SimMessage.Refusal _,
+                    SimMessage.Spent _ -> {}
+        }
+    }
 
+    private void deliver(int from, SimMessage.Ordering ordering) {
+        ReplicaNode receiver = node();
+        if (ordering.message() instanceof Message.Status status && hears()) {
+            catchUp.received(from, status);
+        }
+        order().ifPresent(order ->
+                splits.received(from, ordering.message(), order.membership().voters()));
+        budgets.deliver(from, ordering, receiver);
+        if (ordering.message() instanceof Message.Echo echo) {
+            echoes.received(from, receiver.awakeMicros() - echo.sentMicros());
+            echoes.reported(from, echo.syncMicros());
+        }
+    }
+
+    private void submit(int from, SimMessage.Request request) {
+        if (!replies.router().onRequest(request.bytes())) {
             group.log().publish(new RequestArrived(group.nowMicros(), replicaId, request.bytes()));
             Admission admission = node().submit(request.bytes(), clock.nowMicros());
             validation
                     .asSpent(request.bytes(), admission)
                     .ifPresentOrElse(
                             spent -> replies.spent(from, spent), () -> replies.admitted(from, request, admission));
-        } else if (message instanceof SimMessage.Read read && !group.isReplica(from)) {
-            node().read(replies.answerable(from, read), clock.nowMicros());
         }
     }
 
@@ -627,7 +643,8 @@ public final class SimReplica {
                     long tookMicros = group.nowMicros() - begunMicros;
                     hasSynced = true;
                     if (disk.showsBytesOfAFailedSync()) {
-                        group.log().violate(VOTES_ARE_KEPT, replicaId, "it takes the bytes of a failed sync for durable");
+                        group.log()
+                                .violate(VOTES_ARE_KEPT, replicaId, "it takes the bytes of a failed sync for durable");
                     }
                     if (isAlive()) {
                         syncsInInbox++;
@@ -672,7 +689,9 @@ public final class SimReplica {
         @Override
         public void send(int to, TransferMessage message) {
             // A script makes the claims of a Byzantine replica.
-            if (isAlive() && !(message instanceof TransferMessage.BatchFinished && group.faultBudget().isByzantine(replicaId))) {
+            if (isAlive()
+                    && !(message instanceof TransferMessage.BatchFinished
+                            && group.faultBudget().isByzantine(replicaId))) {
                 budgets.sent(to, message);
                 outbox.send(to, new SimMessage.Transfer(message));
             }
@@ -737,9 +756,12 @@ public final class SimReplica {
         public void lacksBatch(long sequence) {
             order().filter(order -> isAlive() && !group.faultBudget().isByzantine(replicaId))
                     .flatMap(order -> catchUp.objection(
-                            sequence, order.membership(), peer -> !group.faultBudget().isByzantine(peer), clock.nowMicros()))
-                    .ifPresent(why ->
-                            group.log().violate(new Violation(ONE_SNAPSHOT, group.nowMicros(), replicaId, sequence, why)));
+                            sequence,
+                            order.membership(),
+                            peer -> !group.faultBudget().isByzantine(peer),
+                            clock.nowMicros()))
+                    .ifPresent(why -> group.log()
+                            .violate(new Violation(ONE_SNAPSHOT, group.nowMicros(), replicaId, sequence, why)));
         }
 
         @Override

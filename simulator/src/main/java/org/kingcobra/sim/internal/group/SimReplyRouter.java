@@ -51,7 +51,8 @@ final class SimReplyRouter implements ReplyRouter.Out {
 
     @Override
     public void answer(BatchOutcome.Answer answer, Supplier<SignedReply> reply) {
-        audience(answer).ifPresent(client -> group.transport().send(replicaId, client, new SimMessage.Answer(reply.get())));
+        audience(answer)
+                .ifPresent(client -> group.transport().send(replicaId, client, new SimMessage.Answer(reply.get())));
     }
 
     /** The node of the client that a leaf answers; empty for an event, or for a key that no simulated client has. */
@@ -61,7 +62,9 @@ final class SimReplyRouter implements ReplyRouter.Out {
 
     @Override
     public void hint(ClientInstance client, LeaderHint hint) {
-        group.clients().nodeOf(client.client()).ifPresent(node -> group.transport().send(replicaId, node, new SimMessage.Hint(hint)));
+        group.clients()
+                .nodeOf(client.client())
+                .ifPresent(node -> group.transport().send(replicaId, node, new SimMessage.Hint(hint)));
     }
 
     @Override
@@ -87,7 +90,8 @@ final class SimReplyRouter implements ReplyRouter.Out {
         }
         for (ByteString dropped : admission.displaced()) {
             ReplicaNotice.Busy.of(dropped, Admission.DISPLACED)
-                    .ifPresent(busy -> group.clients().nodeOf(busy.client().client())
+                    .ifPresent(busy -> group.clients()
+                            .nodeOf(busy.client().client())
                             .ifPresent(node -> group.transport().send(replicaId, node, new SimMessage.Refusal(busy))));
         }
     }

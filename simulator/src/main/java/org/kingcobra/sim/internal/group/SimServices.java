@@ -55,11 +55,13 @@ public final class SimServices {
 
     /** The options that all executors of this group share. */
     public ExecutorOptions.Builder executorOptions() {
-        ExecutorOptions.Builder options = group.workload().isUpgraded() || group.releases().isSwitched()
-                ? ExecutorOptions.upgradable(group.identities().rules())
-                : ExecutorOptions.preset(group.identities().rules());
-        group.setup().ifPresent(
-                given -> options.inHistory(group.identities().historyId()).holding(given.storableMebibytes(), limits -> {}));
+        ExecutorOptions.Builder options =
+                group.workload().isUpgraded() || group.releases().isSwitched()
+                        ? ExecutorOptions.upgradable(group.identities().rules())
+                        : ExecutorOptions.preset(group.identities().rules());
+        group.setup()
+                .ifPresent(given -> options.inHistory(group.identities().historyId())
+                        .holding(given.storableMebibytes(), limits -> {}));
         return options;
     }
 

@@ -31,13 +31,17 @@ public final class SimTransport {
         if (!group.deployment().geography().isNone()) {
             network.setCarrier(connections);
         }
-        network.setKeys(node -> group.isReplica(node) ? group.identities().replica(node).id() : node);
-        network.setDepartures(from -> group.isReplica(from) ? group.replica(from).spentMicros() : 0);
+        network.setKeys(
+                node -> group.isReplica(node) ? group.identities().replica(node).id() : node);
+        network.setDepartures(
+                from -> group.isReplica(from) ? group.replica(from).spentMicros() : 0);
     }
 
     /** Connects a replica as the next node of the network. */
     void attach(int replicaId) {
-        group.network().attach((from, message) -> group.replica(replicaId).offer(from, () -> receive(from, replicaId, message)));
+        group.network()
+                .attach((from, message) ->
+                        group.replica(replicaId).offer(from, () -> receive(from, replicaId, message)));
     }
 
     public SimConnections connections() {
@@ -84,13 +88,19 @@ public final class SimTransport {
 
     /** Whether a replica's release and its start let it exchange this message with a peer. */
     private boolean passes(int replicaId, int peer, SimMessage message) {
-        return group.releases().link(replicaId, peer) && group.machines().boots().map(polled -> polled.passes(replicaId, peer, message)).orElse(true);
+        return group.releases().link(replicaId, peer)
+                && group.machines()
+                        .boots()
+                        .map(polled -> polled.passes(replicaId, peer, message))
+                        .orElse(true);
     }
 
     /** Whether the test of an address reaches its member. A Byzantine voter vouches for each wrong address, and for no right one. */
     boolean arrives(int dialer, int peer, Member member) {
         return member.key().equals(group.identities().replica(peer).id())
-                && member.address().equals(WRONG_ADDRESS) == (group.faultBudget().isByzantine(dialer) && group.faultBudget().isFaulty(dialer));
+                && member.address().equals(WRONG_ADDRESS)
+                        == (group.faultBudget().isByzantine(dialer)
+                                && group.faultBudget().isFaulty(dialer));
     }
 
     void configured(int replicaId, Map<Integer, Member> peers) {

@@ -66,8 +66,9 @@ final class SplitWatch {
         GroupSize size = new GroupSize(voters.size());
         if (!hasReported && detector.check(voters, size) && unreliable.size() <= size.f()) {
             hasReported = true;
-            group.log().publish(new SplitReported(
-                    group.nowMicros(), replicaId, detector.lastHead().sequence()));
+            group.log()
+                    .publish(new SplitReported(
+                            group.nowMicros(), replicaId, detector.lastHead().sequence()));
         }
     }
 }

@@ -1,8 +1,6 @@
 package org.kingcobra.sim.internal.kernel;
 
-import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
-import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.util.wire.Lane;
@@ -50,6 +48,6 @@ public final class SimFrames {
     /** The size with the headers of TLS, TCP and IP. */
     public long wireBytes(SimMessage message) {
         long bytes = (long) FRAME_OVERHEAD_BYTES + encodedBytes(message);
-        return bytes + SEGMENT_OVERHEAD_BYTES * LongMath.divide(bytes, SEGMENT_BYTES, RoundingMode.UP);
+        return bytes + SEGMENT_OVERHEAD_BYTES * Math.ceilDiv(bytes, SEGMENT_BYTES);
     }
 }

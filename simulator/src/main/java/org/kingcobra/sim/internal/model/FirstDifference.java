@@ -21,11 +21,12 @@ final class FirstDifference {
 
     /** The default text of bytes has their identity hash, and that of a configuration leaves out most of it. */
     private static String text(Object value) {
-        if (value instanceof Optional<?> optional) {
-            return optional.map(FirstDifference::text).orElse("none");
-        } else if (value instanceof Configuration configuration) {
-            return configuration + ", " + configuration.members() + " and " + configuration.authority();
-        }
-        return value instanceof ByteString bytes ? "'" + TextFormat.escapeBytes(bytes) + "'" : value.toString();
+        return switch (value) {
+            case Optional<?> optional -> optional.map(FirstDifference::text).orElse("none");
+            case Configuration configuration ->
+                configuration + ", " + configuration.members() + " and " + configuration.authority();
+            case ByteString bytes -> "'" + TextFormat.escapeBytes(bytes) + "'";
+            default -> value.toString();
+        };
     }
 }

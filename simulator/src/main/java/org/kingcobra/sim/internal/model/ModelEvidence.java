@@ -94,24 +94,24 @@ final class ModelEvidence {
         Optional<Evidence> decoded = MessageCodec.decodeEvidence(bytes);
         require(decoded.isPresent(), CoreRefusal.EVIDENCE_MALFORMED);
         require(isThisHistory(EvidenceProto.parseFrom(bytes).getHistory()), CoreRefusal.VOTES_OF_ANOTHER_HISTORY);
-        if (decoded.orElseThrow() instanceof Evidence.Equivocation twice) {
-            return offense(
-                    ReplicaFault.Kind.VOTED_TWICE,
-                    isEquivocation(twice.first(), twice.second()),
-                    bytes,
-                    twice.first(),
-                    twice.second());
-        } else if (decoded.orElseThrow() instanceof Evidence.HiddenLock hidden) {
-            return offense(
-                    ReplicaFault.Kind.HID_A_LOCK,
-                    hidesLock(hidden),
-                    bytes,
-                    hidden.accept(),
-                    hidden.stopData().vote());
-        }
-        Evidence.ForgedEnvelope forged = (Evidence.ForgedEnvelope) decoded.orElseThrow();
-        return offense(
-                ReplicaFault.Kind.PROPOSED_A_FORGERY, isForgery(forged), bytes, forged.proposal(), forged.proposal());
+        return switch (decoded.orElseThrow()) {
+            case Evidence.Equivocation(Vote first, Vote second) ->
+                offense(ReplicaFault.Kind.VOTED_TWICE, isEquivocation(first, second), bytes, first, second);
+            case Evidence.HiddenLock hidden ->
+                offense(
+                        ReplicaFault.Kind.HID_A_LOCK,
+                        hidesLock(hidden),
+                        bytes,
+                        hidden.accept(),
+                        hidden.stopData().vote());
+            case Evidence.ForgedEnvelope forged ->
+                offense(
+                        ReplicaFault.Kind.PROPOSED_A_FORGERY,
+                        isForgery(forged),
+                        bytes,
+                        forged.proposal(),
+                        forged.proposal());
+        };
     }
 
     /** One key must have signed both votes, and must have been that voter in the configuration that they name. */

@@ -84,7 +84,7 @@ final class ModelMembers {
     }
 
     Configuration newest() {
-        return chain.get(chain.size() - 1);
+        return chain.getLast();
     }
 
     /** The configuration that decides the present or the next sequence. */

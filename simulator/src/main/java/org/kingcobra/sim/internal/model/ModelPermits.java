@@ -251,34 +251,41 @@ public final class ModelPermits {
 
     /** Executes a request of a current key or of {@link ClientId#AUTHORITY}, and returns its result. */
     ByteString apply(ClientId sender, Request<?> request, long batch) {
-        if (request instanceof PermitClient permit) {
-            return encode(permit, permit(sender, permit, batch));
-        } else if (request instanceof ClientOf query) {
-            return encode(query, clientOf(query.key().asId()));
-        } else if (request instanceof PermitOf query) {
-            return encode(query, find(query.client()).filter(permit -> sees(sender, permit)));
-        } else if (request instanceof ListPermits list) {
-            return encode(list, page(viewedBy(sender).orElseGet(() -> governedBy(sender)), list.after(), any -> true));
-        } else if (request instanceof DropPermits drop) {
-            PermitPage dropped = page(
-                    governedBy(sender),
-                    drop.after(),
-                    each -> each.batch() >= drop.sinceBatch() && afterDrop(each) != each.state());
-            dropped.permits()
-                    .forEach(each -> change(each, afterDrop(each), roleAfterEnd(each), each.issuer(), each.batch()));
-            return encode(drop, dropped);
-        } else if (request instanceof RevokeClient revoke) {
-            revoke(sender, recordOf(revoke.client()), batch);
-        } else if (request instanceof ReinstateClient reinstate) {
-            reinstate(sender, recordOf(reinstate.client()), batch);
-        } else if (request instanceof AssignRole assign) {
-            Permit old = recordOf(assign.client());
-            require(isOf(governedBy(sender), old) && old.state() == State.PERMITTED, CoreRefusal.CLIENT_IS_NOT_LISTED);
-            change(old, old.state(), assign.role(), sender, batch);
-        } else if (request instanceof SetAllowance set) {
-            setAllowance(governedBy(sender), set);
-        } else {
-            replace(sender, (ReplaceKey) request, batch);
+        switch (request) {
+            case PermitClient permit -> {
+                return encode(permit, permit(sender, permit, batch));
+            }
+            case ClientOf query -> {
+                return encode(query, clientOf(query.key().asId()));
+            }
+            case PermitOf query -> {
+                return encode(query, find(query.client()).filter(permit -> sees(sender, permit)));
+            }
+            case ListPermits list -> {
+                return encode(
+                        list, page(viewedBy(sender).orElseGet(() -> governedBy(sender)), list.after(), any -> true));
+            }
+            case DropPermits drop -> {
+                PermitPage dropped = page(
+                        governedBy(sender),
+                        drop.after(),
+                        each -> each.batch() >= drop.sinceBatch() && afterDrop(each) != each.state());
+                dropped.permits()
+                        .forEach(
+                                each -> change(each, afterDrop(each), roleAfterEnd(each), each.issuer(), each.batch()));
+                return encode(drop, dropped);
+            }
+            case RevokeClient revoke -> revoke(sender, recordOf(revoke.client()), batch);
+            case ReinstateClient reinstate -> reinstate(sender, recordOf(reinstate.client()), batch);
+            case AssignRole assign -> {
+                Permit old = recordOf(assign.client());
+                require(
+                        isOf(governedBy(sender), old) && old.state() == State.PERMITTED,
+                        CoreRefusal.CLIENT_IS_NOT_LISTED);
+                change(old, old.state(), assign.role(), sender, batch);
+            }
+            case SetAllowance set -> setAllowance(governedBy(sender), set);
+            default -> replace(sender, (ReplaceKey) request, batch);
         }
         return RecordCodec.of(Answer.Done.class).encode(Answer.Done.DONE);
     }

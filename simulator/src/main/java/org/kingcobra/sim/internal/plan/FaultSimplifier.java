@@ -40,28 +40,26 @@ public final class FaultSimplifier {
 
     /** The variants that last as long. A fault that is already the mildest of its kind may be among them. */
     private static List<Fault> milder(Fault fault) {
-        if (fault instanceof Fault.Crash crash) {
-            return List.of(new Fault.Crash(crash.replicaId(), crash.atMicros()));
-        } else if (fault instanceof Fault.Restart restart) {
-            return List.of(new Fault.Restart(restart.replicaId(), restart.atMicros(), DiskOutcome.SYNCED_PREFIX));
-        } else if (fault instanceof Fault.Skew skew && skew.ratePpm() != 0 && skew.jumpMicros() != 0) {
-            return List.of(
-                    new Fault.Skew(skew.replicaId(), skew.during(), 0, skew.jumpMicros()),
-                    new Fault.Skew(skew.replicaId(), skew.during(), skew.ratePpm(), 0));
-        } else if (fault instanceof Fault.Partition partition) {
-            return partition(partition);
-        } else if (fault instanceof Fault.OneWay oneWay) {
-            return oneWay(oneWay);
-        } else if (fault instanceof Fault.Links links) {
-            return links(links);
-        } else if (fault instanceof Fault.DiskFault disk) {
-            return List.of(new Fault.DiskFault(disk.replicaId(), disk.during(), DiskFaultKind.SLOW));
-        } else if (fault instanceof Fault.Byzantine || fault instanceof Fault.Twins) {
-            return List.of(new Fault.Byzantine(fault.nodes().get(0), fault.during(), Behavior.SILENT));
-        } else if (fault instanceof Fault.ClientFault client) {
-            return List.of(new Fault.ClientFault(client.client(), client.during(), ClientFaultKind.VANISHING));
-        }
-        return List.of();
+        return switch (fault) {
+            case Fault.Crash(int replicaId, long atMicros, var _) -> List.of(new Fault.Crash(replicaId, atMicros));
+            case Fault.Restart(int replicaId, long atMicros, var _) ->
+                List.of(new Fault.Restart(replicaId, atMicros, DiskOutcome.SYNCED_PREFIX));
+            case Fault.Skew(int replicaId, var during, int ratePpm, long jumpMicros)
+            when ratePpm != 0 && jumpMicros != 0 ->
+                List.of(
+                        new Fault.Skew(replicaId, during, 0, jumpMicros),
+                        new Fault.Skew(replicaId, during, ratePpm, 0));
+            case Fault.Partition partition -> partition(partition);
+            case Fault.OneWay oneWay -> oneWay(oneWay);
+            case Fault.Links links -> links(links);
+            case Fault.DiskFault(int replicaId, var during, var _) ->
+                List.of(new Fault.DiskFault(replicaId, during, DiskFaultKind.SLOW));
+            case Fault.Byzantine _, Fault.Twins _ ->
+                List.of(new Fault.Byzantine(fault.nodes().get(0), fault.during(), Behavior.SILENT));
+            case Fault.ClientFault client ->
+                List.of(new Fault.ClientFault(client.client(), client.during(), ClientFaultKind.VANISHING));
+            case Fault.Pause _, Fault.Skew _, Fault.Clog _ -> List.of();
+        };
     }
 
     /** The partitions with one node fewer. */

@@ -103,14 +103,20 @@ public final class ByzantineReplicas {
         @Override
         public void receive(int from, SimMessage message) {
             boolean isForAll = true;
-            if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
-                isForAll = faulty.heard(from, ordering.message());
-            } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
-                faulty.heard(from, transfer.message());
-            } else if (message instanceof SimMessage.Request request) {
-                isForAll = faulty.requested(from, request.bytes());
-            } else if (message instanceof SimMessage.Read read) {
-                asked.put(from, read);
+            switch (message) {
+                case SimMessage.Ordering(Message inner)
+                when group.isReplica(from) -> isForAll = faulty.heard(from, inner);
+                case SimMessage.Transfer(TransferMessage inner) when group.isReplica(from) -> faulty.heard(from, inner);
+                case SimMessage.Request(var bytes) -> isForAll = faulty.requested(from, bytes);
+                case SimMessage.Read read -> asked.put(from, read);
+                case SimMessage.Ordering _,
+                        SimMessage.Transfer _,
+                        SimMessage.Answer _,
+                        SimMessage.Hint _,
+                        SimMessage.EventHint _,
+                        SimMessage.Refusal _,
+                        SimMessage.Spent _,
+                        SimMessage.ReadAnswer _ -> {}
             }
             if (isForAll) {
                 group.network().handTo(from, replicaId, message);
@@ -127,23 +133,24 @@ public final class ByzantineReplicas {
 
         @Override
         public void send(int to, SimMessage message) {
-            if (message instanceof SimMessage.Ordering ordering) {
-                faulty.send(to, ordering.message());
-            } else if (message instanceof SimMessage.Answer answer) {
-                faulty.answer(to, answer.reply());
-            } else if (message instanceof SimMessage.Hint leader) {
-                faulty.hint(to, leader.hint());
-            } else if (message instanceof SimMessage.EventHint events) {
-                falsify(to, events.hint());
-            } else if (message instanceof SimMessage.Transfer transfer) {
-                faulty.send(to, transfer.message());
-            } else if (message instanceof SimMessage.ReadAnswer answer && asked.containsKey(to)) {
-                ByteString query = asked.get(to).bytes();
-                faulty.answerRead(query, answer.answer())
-                        .ifPresent(falsified -> group.network()
-                                .transmit(replicaId, to, new SimMessage.ReadAnswer(answer.number(), falsified)));
-            } else {
-                group.network().transmit(replicaId, to, message);
+            switch (message) {
+                case SimMessage.Ordering(Message inner) -> faulty.send(to, inner);
+                case SimMessage.Answer(var reply) -> faulty.answer(to, reply);
+                case SimMessage.Hint(var hint) -> faulty.hint(to, hint);
+                case SimMessage.EventHint(var hint) -> falsify(to, hint);
+                case SimMessage.Transfer(TransferMessage inner) -> faulty.send(to, inner);
+                case SimMessage.ReadAnswer answer
+                when asked.containsKey(to) -> {
+                    ByteString query = asked.get(to).bytes();
+                    faulty.answerRead(query, answer.answer())
+                            .ifPresent(falsified -> group.network()
+                                    .transmit(replicaId, to, new SimMessage.ReadAnswer(answer.number(), falsified)));
+                }
+                case SimMessage.Request _,
+                        SimMessage.Read _,
+                        SimMessage.Refusal _,
+                        SimMessage.Spent _,
+                        SimMessage.ReadAnswer _ -> group.network().transmit(replicaId, to, message);
             }
         }
     }

@@ -58,27 +58,21 @@ final class CoverageMarkObserver implements Observer {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Started started) {
-            silent.set(started.replicaId());
-        } else if (event instanceof Sent sent) {
-            onSent(sent);
-        } else if (event instanceof Executed executed) {
-            onExecuted(executed);
-        } else if (event instanceof StateHashed hashed) {
-            checkpointAtMicros = hashed.atMicros();
-        } else if (event instanceof Restored restored && !group.faultBudget().isByzantine(restored.replicaId())) {
-            group.marks().reach(Mark.STATE_TRANSFERRED);
-        } else if (event instanceof Reported reported) {
-            onReported(reported);
-        } else if (event instanceof UsageSampled sampled) {
-            onUsageSampled(sampled);
-        } else if (event instanceof Crashed crashed) {
-            onCrashed(crashed);
-        } else if (event instanceof Restarted restarted) {
-            onRestarted(restarted);
-        } else if (event instanceof Healed) {
+        switch (event) {
+            case Started started -> silent.set(started.replicaId());
+            case Sent sent -> onSent(sent);
+            case Executed executed -> onExecuted(executed);
+            case StateHashed hashed -> checkpointAtMicros = hashed.atMicros();
+            case Restored restored
+            when !group.faultBudget().isByzantine(restored.replicaId()) ->
+                group.marks().reach(Mark.STATE_TRANSFERRED);
+            case Reported reported -> onReported(reported);
+            case UsageSampled sampled -> onUsageSampled(sampled);
+            case Crashed crashed -> onCrashed(crashed);
+            case Restarted restarted -> onRestarted(restarted);
             // Healing restarts every crashed replica, so those restarts earn no mark.
-            healed = true;
+            case Healed _ -> healed = true;
+            default -> {}
         }
     }
 
@@ -90,7 +84,8 @@ final class CoverageMarkObserver implements Observer {
             return; // These do not wait for the disk, so they overtake the first STOP.
         }
         silent.clear(from);
-        if (event.message() instanceof SimMessage.Ordering ordering && !group.faultBudget().isFaulty(from)) {
+        if (event.message() instanceof SimMessage.Ordering ordering
+                && !group.faultBudget().isFaulty(from)) {
             said(event.atMicros(), ordering.message());
             if (isFirst && ordering.message() instanceof Message.Stop stop) {
                 stopped(stop.vote());
@@ -169,10 +164,11 @@ final class CoverageMarkObserver implements Observer {
 
     private void onReported(Reported event) {
         if (!group.faultBudget().isByzantine(event.replicaId())) {
-            group.marks().reach(
-                    event.evidence() instanceof Evidence.Equivocation
-                            ? Mark.EVIDENCE_OF_EQUIVOCATION
-                            : Mark.EVIDENCE_OF_FORGERY);
+            group.marks()
+                    .reach(
+                            event.evidence() instanceof Evidence.Equivocation
+                                    ? Mark.EVIDENCE_OF_EQUIVOCATION
+                                    : Mark.EVIDENCE_OF_FORGERY);
         }
     }
 

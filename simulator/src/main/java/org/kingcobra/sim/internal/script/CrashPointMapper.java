@@ -9,12 +9,11 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 /** Maps a sent message to its crash point. Most messages have {@link CrashPoint#AT_ONCE}. */
 final class CrashPointMapper {
     CrashPoint of(SimMessage message) {
-        if (message instanceof SimMessage.Ordering ordering) {
-            return of(ordering.message());
-        } else if (message instanceof SimMessage.Transfer transfer) {
-            return of(transfer.message());
-        }
-        return CrashPoint.AT_ONCE;
+        return switch (message) {
+            case SimMessage.Ordering(var ordering) -> of(ordering);
+            case SimMessage.Transfer(var transfer) -> of(transfer);
+            default -> CrashPoint.AT_ONCE;
+        };
     }
 
     private static CrashPoint of(TransferMessage message) {
@@ -24,19 +23,15 @@ final class CrashPointMapper {
     }
 
     private static CrashPoint of(Message message) {
-        if (message instanceof Message.Propose || message instanceof Message.ProposeDigests) {
-            return CrashPoint.PROPOSES;
-        } else if (message instanceof Message.VoteMessage vote) {
-            return vote.vote().kind() == SignedKind.ACCEPT ? CrashPoint.ACCEPTS : CrashPoint.WRITES;
-        } else if (message instanceof Message.Stop) {
-            return CrashPoint.STOPS;
-        } else if (message instanceof Message.StopData) {
-            return CrashPoint.REPORTS;
-        } else if (message instanceof Message.Sync) {
-            return CrashPoint.SYNCS;
-        } else if (message instanceof Message.Checkpoint) {
-            return CrashPoint.SIGNS_CHECKPOINT;
-        }
-        return CrashPoint.AT_ONCE;
+        return switch (message) {
+            case Message.Propose _, Message.ProposeDigests _ -> CrashPoint.PROPOSES;
+            case Message.VoteMessage(var vote) ->
+                vote.kind() == SignedKind.ACCEPT ? CrashPoint.ACCEPTS : CrashPoint.WRITES;
+            case Message.Stop _ -> CrashPoint.STOPS;
+            case Message.StopData _ -> CrashPoint.REPORTS;
+            case Message.Sync _ -> CrashPoint.SYNCS;
+            case Message.Checkpoint _ -> CrashPoint.SIGNS_CHECKPOINT;
+            default -> CrashPoint.AT_ONCE;
+        };
     }
 }

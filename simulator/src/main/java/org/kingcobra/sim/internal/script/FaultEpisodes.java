@@ -98,7 +98,7 @@ public final class FaultEpisodes {
     }
 
     private FaultInjector injector() {
-        return injectors.get(injectors.size() - 1);
+        return injectors.getLast();
     }
 
     /** Whether each fault of the plan has had its turn. */

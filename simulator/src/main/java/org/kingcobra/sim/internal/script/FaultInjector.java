@@ -212,9 +212,11 @@ final class FaultInjector {
      * budget's consent, so it may fail only if the others leave room for it.
      */
     private boolean mayBecomeFaulty(int replicaId) {
-        int others = group.faultBudget().count(group.replicaCount()) - (group.faultBudget().isFaulty(replicaId) ? 1 : 0);
+        int others = group.faultBudget().count(group.replicaCount())
+                - (group.faultBudget().isFaulty(replicaId) ? 1 : 0);
         return beyondBudget
-                || (group.faultBudget().isByzantine(replicaId) && group.faultBudget().isFaulty(replicaId))
+                || (group.faultBudget().isByzantine(replicaId)
+                        && group.faultBudget().isFaulty(replicaId))
                 || others < group.identities().membership().size().f();
     }
 
@@ -222,32 +224,20 @@ final class FaultInjector {
         if (fault instanceof Fault.OfReplica local && !group.isReplica(local.replicaId())) {
             return; // The shrinker keeps the plan when it tries a smaller group.
         }
-        if (fault instanceof Fault.Crash crash) {
-            at(crash, () -> planCrash(crash));
-        } else if (fault instanceof Fault.Partition partition) {
-            during(partition, () -> partitions.add(partition), () -> partitions.remove(partition));
-        } else if (fault instanceof Fault.OneWay oneWay) {
-            during(oneWay, () -> oneWays.add(oneWay), () -> oneWays.remove(oneWay));
-        } else if (fault instanceof Fault.Links links) {
-            during(links, () -> beginLinks(links.policy()), () -> endLinks(links.policy()));
-        } else if (fault instanceof Fault.Clog clog) {
-            during(clog, () -> beginClog(clog), () -> endClog(clog));
-        } else if (fault instanceof Fault.Restart restart) {
-            scheduleRestart(restart);
-        } else if (fault instanceof Fault.Pause pause) {
-            schedulePause(pause);
-        } else if (fault instanceof Fault.Skew skew) {
-            scheduleSkew(skew);
-        } else if (fault instanceof Fault.DiskFault disk) {
-            scheduleDisk(disk);
-        } else if (fault instanceof Fault.Byzantine misbehavior) {
-            scheduleByzantine(misbehavior);
-        } else if (fault instanceof Fault.Twins twins) {
-            scheduleTwins(twins);
-        } else if (fault instanceof Fault.ClientFault client) {
-            scheduleClient(client);
-        } else {
-            throw new IllegalArgumentException("unknown fault: " + fault);
+        switch (fault) {
+            case Fault.Crash crash -> at(crash, () -> planCrash(crash));
+            case Fault.Partition partition ->
+                during(partition, () -> partitions.add(partition), () -> partitions.remove(partition));
+            case Fault.OneWay oneWay -> during(oneWay, () -> oneWays.add(oneWay), () -> oneWays.remove(oneWay));
+            case Fault.Links links -> during(links, () -> beginLinks(links.policy()), () -> endLinks(links.policy()));
+            case Fault.Clog clog -> during(clog, () -> beginClog(clog), () -> endClog(clog));
+            case Fault.Restart restart -> scheduleRestart(restart);
+            case Fault.Pause pause -> schedulePause(pause);
+            case Fault.Skew skew -> scheduleSkew(skew);
+            case Fault.DiskFault disk -> scheduleDisk(disk);
+            case Fault.Byzantine misbehavior -> scheduleByzantine(misbehavior);
+            case Fault.Twins twins -> scheduleTwins(twins);
+            case Fault.ClientFault client -> scheduleClient(client);
         }
     }
 

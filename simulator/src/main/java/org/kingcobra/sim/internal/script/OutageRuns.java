@@ -104,11 +104,12 @@ public final class OutageRuns {
                 long runningMicros = executed.executor().state().agreedTimeMicros()
                         - executed.executor().state().outageMicros();
                 if (runningMicros > allowedMicros) {
-                    group.log().violate(
-                            RUNNING_TIME,
-                            executed.replicaId(),
-                            "running time is " + runningMicros + " us, but the time with a working quorum and "
-                                    + boundMicros + " us of each outage are only " + allowedMicros + " us");
+                    group.log()
+                            .violate(
+                                    RUNNING_TIME,
+                                    executed.replicaId(),
+                                    "running time is " + runningMicros + " us, but the time with a working quorum and "
+                                            + boundMicros + " us of each outage are only " + allowedMicros + " us");
                 }
             }
         }

@@ -106,12 +106,13 @@ public final class RunChecks implements Observer {
                         group.replica(replicaId).executor(),
                         group.replica(replicaId).hasAllPages()))
                 .toList();
-        group.log().publish(new RunEnded(
-                group.nowMicros(),
-                replicas,
-                group.clients().all().stream()
-                        .flatMap(client -> client.unanswered().stream())
-                        .toList()));
+        group.log()
+                .publish(new RunEnded(
+                        group.nowMicros(),
+                        replicas,
+                        group.clients().all().stream()
+                                .flatMap(client -> client.unanswered().stream())
+                                .toList()));
         checks.violations().forEach(group.log()::violate);
         checks.refusals().forEach(group.marks()::refuse);
     }
@@ -120,23 +121,27 @@ public final class RunChecks implements Observer {
     public void on(SimEvent event) {
         if (event instanceof Failed failed && !group.faultBudget().isByzantine(failed.replicaId())) {
             long executed = group.replica(failed.replicaId()).executed();
-            group.log().violate(new Violation(
-                    NO_LIBRARY_BUG, failed.atMicros(), failed.replicaId(), executed, "library bug: " + failed.error()));
+            group.log()
+                    .violate(new Violation(
+                            NO_LIBRARY_BUG,
+                            failed.atMicros(),
+                            failed.replicaId(),
+                            executed,
+                            "library bug: " + failed.error()));
         } else if (isRelevant(event)) {
             checks.on(event);
         }
     }
 
     private boolean isRelevant(SimEvent event) {
-        if (event instanceof Sent sent) {
-            return sent.message() instanceof SimMessage.Ordering ordering
-                    && isFirstCopy(sent.from(), ordering.message());
-        } else if (event instanceof ReceivedFromFaulty received) {
-            return group.replica(received.replicaId()).hears();
-        } else if (event instanceof Suspected suspicion) {
-            return !mayStemFromCorruption(group, suspicion);
-        }
-        return true;
+        return switch (event) {
+            case Sent sent ->
+                sent.message() instanceof SimMessage.Ordering ordering && isFirstCopy(sent.from(), ordering.message());
+            case ReceivedFromFaulty received ->
+                group.replica(received.replicaId()).hears();
+            case Suspected suspicion -> !mayStemFromCorruption(group, suspicion);
+            default -> true;
+        };
     }
 
     /** A corrupted message looks like a fault of its sender. */
@@ -209,7 +214,8 @@ public final class RunChecks implements Observer {
 
         @Override
         public long configurationOf(int client) {
-            return group.clients().all()
+            return group.clients()
+                    .all()
                     .get(client - group.replicaCount())
                     .configuration()
                     .number();

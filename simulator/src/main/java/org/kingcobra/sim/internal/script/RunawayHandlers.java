@@ -157,20 +157,19 @@ final class RunawayHandlers implements Observer, HandlerFaults {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof SimEvent.Healed) {
-            runawaysLeft = 0;
-        } else if (event instanceof SimEvent.Executed executed && !group.faultBudget().isByzantine(executed.replicaId())) {
-            compare(executed);
-        } else if (event instanceof SimEvent.Sent sent
-                && sent.message() instanceof SimMessage.Transfer transfer
-                && transfer.message() instanceof TransferMessage.SignedRuling ruling
-                && group.faultBudget().isByzantine(sent.to())
-                && !group.faultBudget().isByzantine(sent.from())) {
-            // The authority's ruling may have one signature too. Answering it would start an endless exchange.
-            Set<ClientId> voter = Set.of(group.identities().replica(sent.from()).id());
-            Ruling.Signed.decode(ruling.bytes())
-                    .filter(signed -> signed.signatures().keySet().equals(voter))
-                    .ifPresent(vote -> mislead(sent.to(), sent.from(), vote.ruling()));
+        switch (event) {
+            case SimEvent.Healed _ -> runawaysLeft = 0;
+            case SimEvent.Executed executed
+            when !group.faultBudget().isByzantine(executed.replicaId()) -> compare(executed);
+            case SimEvent.Sent(var _, int from, int to, SimMessage.Transfer(TransferMessage.SignedRuling ruling))
+            when group.faultBudget().isByzantine(to) && !group.faultBudget().isByzantine(from) -> {
+                // The authority's ruling may have one signature too. Answering it would start an endless exchange.
+                Set<ClientId> voter = Set.of(group.identities().replica(from).id());
+                Ruling.Signed.decode(ruling.bytes())
+                        .filter(signed -> signed.signatures().keySet().equals(voter))
+                        .ifPresent(vote -> mislead(to, from, vote.ruling()));
+            }
+            default -> {}
         }
     }
 
@@ -183,11 +182,12 @@ final class RunawayHandlers implements Observer, HandlerFaults {
         List<Breaker> own = executed.execution().breakers();
         List<Breaker> first = answered.putIfAbsent(executed.sequence(), own);
         if (first != null && !first.equals(own)) {
-            group.log().violate(
-                    BREAKERS_ARE_AGREED,
-                    executed.replicaId(),
-                    "it answers batch " + executed.sequence() + " with the breakers " + own
-                            + ", and another correct replica has answered it with " + first);
+            group.log()
+                    .violate(
+                            BREAKERS_ARE_AGREED,
+                            executed.replicaId(),
+                            "it answers batch " + executed.sequence() + " with the breakers " + own
+                                    + ", and another correct replica has answered it with " + first);
         } else if (!own.isEmpty()) {
             group.marks().reach(Mark.BREAKER_OPENED);
         }
@@ -278,7 +278,8 @@ final class RunawayHandlers implements Observer, HandlerFaults {
     /** Empty while neither premise is certain: no correct replica will answer the batch, or no unanimous vote can form. */
     private Optional<Ruling> rulingOf(BreakerPoll poll) {
         List<Integer> silent = poll.group().voters().stream()
-                .filter(voter -> !group.faultBudget().isByzantine(voter) && !poll.votes().containsKey(voter))
+                .filter(voter ->
+                        !group.faultBudget().isByzantine(voter) && !poll.votes().containsKey(voter))
                 .toList();
         boolean isSplit = poll.votes().values().stream().distinct().count() > 1;
         if (answered.containsKey(poll.round().batch())) {
@@ -316,11 +317,12 @@ final class RunawayHandlers implements Observer, HandlerFaults {
         SimReplica replica = group.replica(replicaId);
         BackupResponse[] response = {null};
         if (replica.hears()) {
-            group.machines().guard(
-                    replicaId,
-                    replica,
-                    () -> response[0] =
-                            replica.answerBackup(key, request.build()).build());
+            group.machines()
+                    .guard(
+                            replicaId,
+                            replica,
+                            () -> response[0] =
+                                    replica.answerBackup(key, request.build()).build());
         }
         return Optional.ofNullable(response[0]);
     }

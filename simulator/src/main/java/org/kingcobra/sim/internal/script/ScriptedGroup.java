@@ -92,7 +92,9 @@ public final class ScriptedGroup {
                         settings,
                         Deployment.PLAIN.withSpareReplicas(ids)),
                 Optional.of(setup));
-        group.services().takeMountsFrom(id -> Optional.of(new InstalledRelease(replica(id).release())));
+        group.services()
+                .takeMountsFrom(
+                        id -> Optional.of(new InstalledRelease(replica(id).release())));
         injector = new FaultInjector(group, /* beyondBudget= */ false);
         injector.setSilent(id -> script.isSilent(replica(id).party));
         votes = new EquivocationCheck(id -> replica(id).isAccountable(), group.log()::violate);
@@ -164,32 +166,35 @@ public final class ScriptedGroup {
 
     private void check(SimEvent.AtReplica event) {
         int id = event.replicaId();
-        if (event instanceof SimEvent.Executed batch) {
-            script.checkExecuted(replica(id), new DecidedBatch(batch.sequence(), batch.envelopes()), batch.execution());
-        } else if (event instanceof SimEvent.Restored) {
-            script.checkRestored(replica(id));
-        } else if (event instanceof SimEvent.Restarted restart && restart.disk().deceives()) {
-            replica(id).setUnaccountable();
-        } else if (event instanceof SimEvent.Failed failed) {
-            group.log().violate(NO_LIBRARY_BUG, id, "library bug: " + failed.error());
-        } else if (event instanceof SimEvent.Diverged diverged) {
-            group.log().violate(AGREEMENT, id, "it has another state after batch " + diverged.sequence());
-        } else if (event instanceof SimEvent.Reported report
-                && (replica(report.evidence().accused()).isAccountable()
-                        || !group.identities().proves(report.evidence()))) {
-            group.log().violate(
-                    NO_FALSE_ACCUSATION,
-                    id,
-                    "its evidence hits a correct replica, or proves nothing: " + report.evidence());
-        } else if (event instanceof SimEvent.Suspected suspicion
-                && !RunChecks.mayStemFromCorruption(group, suspicion)) {
-            checkSuspicion(id, suspicion.suspect(), suspicion.reason());
+        switch (event) {
+            case SimEvent.Executed batch ->
+                script.checkExecuted(
+                        replica(id), new DecidedBatch(batch.sequence(), batch.envelopes()), batch.execution());
+            case SimEvent.Restored _ -> script.checkRestored(replica(id));
+            case SimEvent.Restarted restart
+            when restart.disk().deceives() -> replica(id).setUnaccountable();
+            case SimEvent.Failed failed -> group.log().violate(NO_LIBRARY_BUG, id, "library bug: " + failed.error());
+            case SimEvent.Diverged diverged ->
+                group.log().violate(AGREEMENT, id, "it has another state after batch " + diverged.sequence());
+            case SimEvent.Reported report
+            when replica(report.evidence().accused()).isAccountable()
+                    || !group.identities().proves(report.evidence()) ->
+                group.log()
+                        .violate(
+                                NO_FALSE_ACCUSATION,
+                                id,
+                                "its evidence hits a correct replica, or proves nothing: " + report.evidence());
+            case SimEvent.Suspected suspicion
+            when !RunChecks.mayStemFromCorruption(group, suspicion) ->
+                checkSuspicion(id, suspicion.suspect(), suspicion.reason());
+            default -> {}
         }
     }
 
     private void checkSuspicion(int replicaId, int peer, String reason) {
         if (!script.isHostile(replica(peer).party) && replica(peer).isAccountable()) {
-            group.log().violate(NO_FALSE_ACCUSATION, replicaId, "it suspects the honest replica " + peer + ": " + reason);
+            group.log()
+                    .violate(NO_FALSE_ACCUSATION, replicaId, "it suspects the honest replica " + peer + ": " + reason);
         }
     }
 

@@ -134,8 +134,10 @@ final class SimOperator extends OperatorScript {
 
     private void poll() {
         polls++;
-        group.progress().newestState(replicaId -> !group.faultBudget().isByzantine(replicaId))
-                .filter(executor -> executor.state().sequence() >= group.progress().highestExecuted())
+        group.progress()
+                .newestState(replicaId -> !group.faultBudget().isByzantine(replicaId))
+                .filter(executor ->
+                        executor.state().sequence() >= group.progress().highestExecuted())
                 .ifPresent(this::proceed);
         isPolling = !steps.isEmpty() || !changes.isEmpty();
         if (isPolling) {
@@ -350,8 +352,9 @@ final class SimOperator extends OperatorScript {
 
     /** Rotates a voter's key, while f others may be faulty. Returns whether a machine is free for the successor. */
     private boolean replace(int voter) {
-        List<Integer> free =
-                freeIds().stream().filter(each -> !group.faultBudget().isByzantine(each)).toList();
+        List<Integer> free = freeIds().stream()
+                .filter(each -> !group.faultBudget().isByzantine(each))
+                .toList();
         if (free.isEmpty() || (voter < first.n() && keepsFirst())) {
             return false;
         }

@@ -97,7 +97,8 @@ final class SimReleaseSwitch extends OperatorScript {
     }
 
     private boolean isRunning(int replicaId) {
-        return !group.replica(replicaId).isCrashed() && !group.replica(replicaId).clock().isPaused();
+        return !group.replica(replicaId).isCrashed()
+                && !group.replica(replicaId).clock().isPaused();
     }
 
     /** On a folder without a log, the new release would begin as a new replica. */
@@ -163,8 +164,11 @@ final class SimReleaseSwitch extends OperatorScript {
             absent = -1;
         }
         hasGroupHalted |= machines().anyMatch(releases::hasHalted);
-        machines().filter(replicaId -> !group.replica(replicaId).clock().isPaused()).forEach(this::attendTo);
-        Optional<BatchExecutor> newest = group.progress().newestState(replicaId -> !group.faultBudget().isByzantine(replicaId));
+        machines()
+                .filter(replicaId -> !group.replica(replicaId).clock().isPaused())
+                .forEach(this::attendTo);
+        Optional<BatchExecutor> newest =
+                group.progress().newestState(replicaId -> !group.faultBudget().isByzantine(replicaId));
         while (!steps.isEmpty() && newest.filter(steps.element().attempt()).isPresent()) {
             steps.remove();
             progressMicros = group.nowMicros();
@@ -211,8 +215,8 @@ final class SimReleaseSwitch extends OperatorScript {
     }
 
     private void startAfterHalt(int replicaId) {
-        boolean mayForget =
-                group.faultBudget().count(group.replicaCount()) < group.identities().membership().size().f();
+        boolean mayForget = group.faultBudget().count(group.replicaCount())
+                < group.identities().membership().size().f();
         if (makesMistake()) {
             start(replicaId, releases.first(), DiskOutcome.KILLED);
         } else if (mayForget && makesMistake()) {
@@ -257,7 +261,11 @@ final class SimReleaseSwitch extends OperatorScript {
 
     private void onMigrated(int replicaId) {
         if (!hasMigrated) {
-            group.marks().reach(releases.first() == Release.FIRST ? Mark.RELEASE_SWITCHED_FROM_FIRST : Mark.RELEASE_SWITCHED);
+            group.marks()
+                    .reach(
+                            releases.first() == Release.FIRST
+                                    ? Mark.RELEASE_SWITCHED_FROM_FIRST
+                                    : Mark.RELEASE_SWITCHED);
         }
         hasMigrated = true;
         if (!steps.isEmpty() && makesMistake()) {

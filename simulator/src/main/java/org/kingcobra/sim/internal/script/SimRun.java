@@ -87,11 +87,16 @@ public final class SimRun {
                         scenario.replicas(), workload, size, pace, scenario.settings(), scenario.deployment()));
         group.machines().slowDownInstalls();
         group.services().takeMountsFrom(test.copies());
-        FaultFreePeriod calm = FaultFreeRuns.period(scenario, workload, group.transport().connections()::transitMicrosMax);
+        FaultFreePeriod calm =
+                FaultFreeRuns.period(scenario, workload, group.transport().connections()::transitMicrosMax);
         this.checks = new RunChecks(group, calm, test);
         if (!scenario.deployment().geography().isNone()) {
-            group.log().observe(new TrafficBound(
-                    scenario.replicas(), scenario.settings().window(), calm.untilMicros(), group.log()::violate));
+            group.log()
+                    .observe(new TrafficBound(
+                            scenario.replicas(),
+                            scenario.settings().window(),
+                            calm.untilMicros(),
+                            group.log()::violate));
         }
         SlowDiskRuns.check(scenario, group).ifPresent(group.log()::observe);
         StarvationRuns.check(scenario, group).ifPresent(group.log()::observe);
@@ -131,7 +136,8 @@ public final class SimRun {
             operator.startPermitting();
         }
         List<OperatorScript> scripts = new ArrayList<>(List.of(operator));
-        Optional<SimUpgrade> upgrade = group.workload().isUpgraded() ? Optional.of(new SimUpgrade(group)) : Optional.empty();
+        Optional<SimUpgrade> upgrade =
+                group.workload().isUpgraded() ? Optional.of(new SimUpgrade(group)) : Optional.empty();
         upgrade.ifPresent(script -> {
             group.log().observe(script);
             script.start(scenario.healAtMicros());
@@ -227,8 +233,8 @@ public final class SimRun {
             group.settle(group.nowMicros() + CONVERGED_EVERY_MICROS);
         }
         operator.awaited()
-                .ifPresent(what ->
-                        group.log().violate(LIVENESS, Violation.NOWHERE, "the authority waits for " + what + ": " + group));
+                .ifPresent(what -> group.log()
+                        .violate(LIVENESS, Violation.NOWHERE, "the authority waits for " + what + ": " + group));
         long deadline = group.nowMicros() + boundMicros;
         group.clients().sendFinalRequest();
         group.runOn(deadline);
@@ -280,7 +286,8 @@ public final class SimRun {
             marks.reach(Mark.DISK_FAILED, group.replica(replicaId).disk().failures());
             marks.reach(
                     Mark.DISK_SLOW,
-                    group.replica(replicaId).disk().delays() + group.replica(replicaId).disk().stalls());
+                    group.replica(replicaId).disk().delays()
+                            + group.replica(replicaId).disk().stalls());
             marks.reach(Mark.DISK_FULL, group.replica(replicaId).disk().refusals());
         }
         return new SimReport(

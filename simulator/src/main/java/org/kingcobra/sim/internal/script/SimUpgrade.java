@@ -54,7 +54,8 @@ final class SimUpgrade extends OperatorScript {
         super(group);
         this.random = group.random("upgrade");
         this.signals = new RuntimeSignals(group);
-        this.first = group.services().newExecutor(group.session().earlierMounts(), group.services().executorOptions())
+        this.first = group.services()
+                .newExecutor(group.session().earlierMounts(), group.services().executorOptions())
                 .state()
                 .services();
     }
@@ -97,7 +98,10 @@ final class SimUpgrade extends OperatorScript {
         boolean runs = !group.replica(replicaId).isCrashed();
         if (group.services().isUpgraded(replicaId) == isNew) {
             return true;
-        } else if (runs && group.deployment().forgets() && !group.faultBudget().isFaulty(replicaId) && group.faultBudget().count(group.replicaCount()) >= f) {
+        } else if (runs
+                && group.deployment().forgets()
+                && !group.faultBudget().isFaulty(replicaId)
+                && group.faultBudget().count(group.replicaCount()) >= f) {
             return group.nowMicros() >= healAtMicros && ++pollsWithoutBudget > POLLS_WITHOUT_BUDGET_MAX;
         }
         group.services().setUpgraded(replicaId, isNew);
@@ -126,8 +130,8 @@ final class SimUpgrade extends OperatorScript {
 
     private boolean isHeldUp() {
         return IntStream.range(0, group.replicaCount())
-                .anyMatch(replicaId ->
-                        group.faultBudget().isByzantine(replicaId) || !group.services().isUpgraded(replicaId));
+                .anyMatch(replicaId -> group.faultBudget().isByzantine(replicaId)
+                        || !group.services().isUpgraded(replicaId));
     }
 
     /** Orders every switch, unless a correct replica would stop and lose its votes. Returns whether it did. */
@@ -162,7 +166,9 @@ final class SimUpgrade extends OperatorScript {
     }
 
     private void poll() {
-        group.progress().newestState(replicaId -> !group.faultBudget().isByzantine(replicaId)).ifPresent(this::proceed);
+        group.progress()
+                .newestState(replicaId -> !group.faultBudget().isByzantine(replicaId))
+                .ifPresent(this::proceed);
         if (!steps.isEmpty()) {
             pollLater();
         }
@@ -191,9 +197,11 @@ final class SimUpgrade extends OperatorScript {
                 .toList();
         Identity key = group.identities().replica(replicaId);
         long number = state.firstFreeOperation(key.id());
-        ByteString announcement =
-                group.services().newExecutor(claimed, group.services().executorOptions()).announcement();
-        group.transport().broadcast(replicaId, new SimMessage.Request(group.identities().sign(replicaId, number, announcement)));
+        ByteString announcement = group.services()
+                .newExecutor(claimed, group.services().executorOptions())
+                .announcement();
+        group.transport()
+                .broadcast(replicaId, new SimMessage.Request(group.identities().sign(replicaId, number, announcement)));
     }
 
     @Override
@@ -230,13 +238,14 @@ final class SimUpgrade extends OperatorScript {
                 : configuration.size().n();
         group.marks().reach(able < configuration.size().n() ? Mark.VERSION_ORDERED : Mark.VERSION_SWITCHED);
         if (able < needed) {
-            group.log().violate(new Violation(
-                    VERSION_SWITCH,
-                    group.nowMicros(),
-                    replicaId,
-                    sequence,
-                    service.name() + " switches to version " + service.activeVersion() + " although " + able
-                            + " voters can have announced it, and " + needed + " must"));
+            group.log()
+                    .violate(new Violation(
+                            VERSION_SWITCH,
+                            group.nowMicros(),
+                            replicaId,
+                            sequence,
+                            service.name() + " switches to version " + service.activeVersion() + " although " + able
+                                    + " voters can have announced it, and " + needed + " must"));
         }
     }
 
@@ -244,7 +253,7 @@ final class SimUpgrade extends OperatorScript {
     void end() {
         stopped.stream()
                 .filter(replicaId -> !hasSwitched && !group.faultBudget().isByzantine(replicaId))
-                .forEach(replicaId -> group.log().violate(
-                        VERSION_SWITCH, replicaId, "it has stopped for a version that never came into force"));
+                .forEach(replicaId -> group.log()
+                        .violate(VERSION_SWITCH, replicaId, "it has stopped for a version that never came into force"));
     }
 }

@@ -115,14 +115,14 @@ public final class StarvationRuns {
 
         @Override
         public void on(SimEvent event) {
-            if (event instanceof SimEvent.Executed && sinceMicros < 0) {
-                sinceMicros = event.atMicros();
-            } else if (event instanceof SimEvent.Signed && sinceMicros >= 0 && ledMicros() >= TERM_MICROS) {
-                dueMicros = Math.min(dueMicros, event.atMicros() + MARGIN_MICROS);
-            } else if (event instanceof SimEvent.Sent sent
-                    && sent.message() instanceof SimMessage.Ordering ordering
-                    && !group.faultBudget().isByzantine(sent.from())) {
-                onSent(ordering.message());
+            switch (event) {
+                case SimEvent.Executed _ when sinceMicros < 0 -> sinceMicros = event.atMicros();
+                case SimEvent.Signed _
+                when sinceMicros >= 0 && ledMicros() >= TERM_MICROS ->
+                    dueMicros = Math.min(dueMicros, event.atMicros() + MARGIN_MICROS);
+                case SimEvent.Sent(var _, int from, var _, SimMessage.Ordering(var message))
+                when !group.faultBudget().isByzantine(from) -> onSent(message);
+                default -> {}
             }
         }
 
@@ -134,14 +134,18 @@ public final class StarvationRuns {
             if (message instanceof Message.VoteMessage
                     && group.nowMicros() > dueMicros
                     && group.faultBudget().isByzantine(leader())) {
-                group.log().violate(LEADER_SHARE, leader(), "faulty replica " + leader() + " still leads" + afterMicros());
+                group.log()
+                        .violate(LEADER_SHARE, leader(), "faulty replica " + leader() + " still leads" + afterMicros());
                 dueMicros = Long.MAX_VALUE;
             }
             while (message instanceof Message.StopData report
                     && report.data().vote().slot().regency() > regency) {
                 if (!group.faultBudget().isByzantine(leader()) && ledMicros() < TERM_MICROS) {
-                    group.log().violate(
-                            LEADER_SHARE, leader(), "correct replica " + leader() + " loses its turn" + afterMicros());
+                    group.log()
+                            .violate(
+                                    LEADER_SHARE,
+                                    leader(),
+                                    "correct replica " + leader() + " loses its turn" + afterMicros());
                 }
                 regency++;
                 sinceMicros = group.nowMicros();

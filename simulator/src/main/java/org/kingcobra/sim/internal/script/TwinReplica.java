@@ -21,7 +21,10 @@ public final class TwinReplica implements SimNetwork.Tap<SimMessage> {
         this.partitionsOthers = partitionsOthers;
         this.group = group;
         this.scenario = scenario;
-        this.twins = List.of(group.replica(scenario.replicaId()), group.replica(scenario.replicaId()).twin());
+        this.twins = List.of(
+                group.replica(scenario.replicaId()),
+                group.replica(scenario.replicaId())
+                        .twin(group.machines().newDisk("twin disk " + scenario.replicaId())));
     }
 
     /** Plays the scenario from now on. It partitions the correct replicas too. */

@@ -44,6 +44,7 @@ public record Setting(
 
     /** An executor for the batches of this run's group, in the state before the first one. */
     public BatchExecutor newExecutor(EnvelopeReader envelopes, List<Mount> mounts, ExecutorOptions.Builder options) {
-        return new BatchExecutor(genesis, envelopes, mounts, options.verifyingWith(signatures).build());
+        return new BatchExecutor(
+                genesis, envelopes, mounts, options.verifyingWith(signatures).build());
     }
 }

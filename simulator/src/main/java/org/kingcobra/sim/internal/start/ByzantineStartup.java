@@ -152,7 +152,7 @@ final class ByzantineStartup {
 
     private ByteString newestToken(int replicaId) {
         List<ByteString> known = tokens.getOrDefault(replicaId, List.of());
-        return known.isEmpty() ? anyToken(replicaId) : known.get(known.size() - 1);
+        return known.isEmpty() ? anyToken(replicaId) : known.getLast();
     }
 
     /** A token of another replica, one of another group with the same keys, or one with a changed nonce. */

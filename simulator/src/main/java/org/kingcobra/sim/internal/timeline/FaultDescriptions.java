@@ -22,37 +22,34 @@ record FaultDescriptions(int replicas) {
     }
 
     private String describe(Fault fault) {
-        if (fault instanceof Fault.Crash crash) {
-            return name(crash.replicaId()) + " crashes";
-        } else if (fault instanceof Fault.Restart restart) {
-            return name(restart.replicaId()) + " starts again, on its disk: " + NodeNames.words(restart.found());
-        } else if (fault instanceof Fault.Pause pause) {
-            return name(pause.replicaId()) + " is paused";
-        } else if (fault instanceof Fault.Skew skew) {
-            return name(skew.replicaId()) + "'s clock jumps by " + NodeNames.time(skew.jumpMicros()) + " and is off by "
-                    + skew.ratePpm() + " ppm";
-        } else if (fault instanceof Fault.Partition partition) {
-            return "only these hear each other: "
-                    + partition.groups().stream().map(this::names).collect(Collectors.joining(" | "));
-        } else if (fault instanceof Fault.OneWay oneWay) {
-            return names(oneWay.receivers()) + " cannot hear " + names(oneWay.senders());
-        } else if (fault instanceof Fault.Links links) {
-            LinkPolicy policy = links.policy();
-            return "links " + share("lose", policy.lossPpm()) + share("double", policy.duplicationPpm())
-                    + share("damage", policy.corruptionPpm()) + "take " + policy.delayLeastMicros() + " us and "
-                    + policy.delayMeanMicros() + " us more on average";
-        } else if (fault instanceof Fault.Clog clog) {
-            return "the messages from " + name(clog.from()) + " to " + name(clog.to()) + " are held back";
-        } else if (fault instanceof Fault.DiskFault disk) {
-            return name(disk.replicaId()) + "'s disk: " + NodeNames.words(disk.what());
-        } else if (fault instanceof Fault.Byzantine byzantine) {
-            return name(byzantine.replicaId()) + " is Byzantine: " + NodeNames.words(byzantine.behavior());
-        } else if (fault instanceof Fault.Twins twins) {
-            return name(twins.replicaId()) + " runs twice with one key";
-        } else if (fault instanceof Fault.ClientFault client) {
-            return "client " + client.client() + " is Byzantine: " + NodeNames.words(client.what());
-        }
-        throw new IllegalArgumentException("unknown fault: " + fault);
+        return switch (fault) {
+            case Fault.Crash crash -> name(crash.replicaId()) + " crashes";
+            case Fault.Restart(int replicaId, var _, var found) ->
+                name(replicaId) + " starts again, on its disk: " + NodeNames.words(found);
+            case Fault.Pause pause -> name(pause.replicaId()) + " is paused";
+            case Fault.Skew(int replicaId, var _, int ratePpm, long jumpMicros) ->
+                name(replicaId) + "'s clock jumps by " + NodeNames.time(jumpMicros) + " and is off by " + ratePpm
+                        + " ppm";
+            case Fault.Partition partition ->
+                "only these hear each other: "
+                        + partition.groups().stream().map(this::names).collect(Collectors.joining(" | "));
+            case Fault.OneWay(var _, var senders, var receivers) -> names(receivers) + " cannot hear " + names(senders);
+            case Fault.Links links -> {
+                LinkPolicy policy = links.policy();
+                yield "links " + share("lose", policy.lossPpm()) + share("double", policy.duplicationPpm())
+                        + share("damage", policy.corruptionPpm()) + "take " + policy.delayLeastMicros() + " us and "
+                        + policy.delayMeanMicros() + " us more on average";
+            }
+            case Fault.Clog(var _, int from, int to) ->
+                "the messages from " + name(from) + " to " + name(to) + " are held back";
+            case Fault.DiskFault(int replicaId, var _, var what) ->
+                name(replicaId) + "'s disk: " + NodeNames.words(what);
+            case Fault.Byzantine(int replicaId, var _, var behavior) ->
+                name(replicaId) + " is Byzantine: " + NodeNames.words(behavior);
+            case Fault.Twins twins -> name(twins.replicaId()) + " runs twice with one key";
+            case Fault.ClientFault client ->
+                "client " + client.client() + " is Byzantine: " + NodeNames.words(client.what());
+        };
     }
 
     private static String when(TimeSpan window) {

@@ -112,16 +112,19 @@ public final class Timeline implements Observer {
     }
 
     private void heard(long atMicros, int from, Message message) {
-        if (message instanceof Message.Propose propose) {
-            proposes(atMicros, from, propose.vote(), propose.batch().envelopes().size());
-        } else if (message instanceof Message.ProposeDigests propose) {
-            proposes(atMicros, from, propose.vote(), propose.envelopes().size());
-        } else if (message instanceof Message.Stop stop) {
-            String what = "STOP: wants regency " + stop.vote().slot().regency();
-            sayOnce(atMicros, from, Kind.CHANGES_LEADER, stop.vote(), what);
-        } else if (message instanceof Message.Sync sync) {
-            String what = "SYNC: starts regency " + sync.slot().regency();
-            sayOnce(atMicros, from, Kind.CHANGES_LEADER, sync.vote(), what);
+        switch (message) {
+            case Message.Propose(var vote, var batch) ->
+                proposes(atMicros, from, vote, batch.envelopes().size());
+            case Message.ProposeDigests(var vote, var envelopes) -> proposes(atMicros, from, vote, envelopes.size());
+            case Message.Stop(var vote) -> {
+                String what = "STOP: wants regency " + vote.slot().regency();
+                sayOnce(atMicros, from, Kind.CHANGES_LEADER, vote, what);
+            }
+            case Message.Sync sync -> {
+                String what = "SYNC: starts regency " + sync.slot().regency();
+                sayOnce(atMicros, from, Kind.CHANGES_LEADER, sync.vote(), what);
+            }
+            default -> {}
         }
     }
 
@@ -136,52 +139,32 @@ public final class Timeline implements Observer {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-            heard(sent.atMicros(), sent.from(), ordering.message());
-        } else if (event instanceof ReceivedFromFaulty forged
-                && forged.message() instanceof SimMessage.Ordering ordering) {
+        switch (event) {
+            case Sent(long atMicros, int from, var _, SimMessage.Ordering(var message)) ->
+                heard(atMicros, from, message);
             // Only the receiver knows what a faulty replica has really sent.
-            heard(forged.atMicros(), forged.from(), ordering.message());
-        } else if (event instanceof Executed executed) {
-            onExecuted(executed);
-        } else if (event instanceof Restored restored) {
-            onRestored(restored);
-        } else if (event instanceof Signed signed) {
-            onSigned(signed);
-        } else if (event instanceof Answered answered) {
-            onAnswered(answered);
-        } else if (event instanceof Read read) {
-            onRead(read);
-        } else if (event instanceof CheckpointStable stable) {
-            add(stable.atMicros(), stable.replicaId(), Kind.EXECUTES, "checkpoint " + stable.sequence() + " is stable");
-        } else if (event instanceof Diverged diverged) {
-            add(
-                    diverged.atMicros(),
-                    diverged.replicaId(),
-                    Kind.DIFFERS,
-                    "finds that it has diverged from a quorum after " + diverged.sequence());
-        } else if (event instanceof Suspected suspected) {
-            add(
-                    suspected.atMicros(),
-                    suspected.replicaId(),
-                    Kind.REPORTS,
-                    "suspects " + NodeNames.node(suspected.suspect(), replicas) + ": " + suspected.reason());
-        } else if (event instanceof Blamed blamed) {
-            onBlamed(blamed);
-        } else if (event instanceof Reported reported) {
-            onReported(reported);
-        } else if (event instanceof Failed failed) {
-            add(failed.atMicros(), failed.replicaId(), Kind.FAILS, "stops: " + failed.error());
-        } else if (event instanceof Crashed crashed) {
-            add(crashed.atMicros(), crashed.replicaId(), Kind.FAILS, "crashes");
-        } else if (event instanceof Restarted restarted) {
-            add(
-                    restarted.atMicros(),
-                    restarted.replicaId(),
-                    Kind.FAILS,
-                    "starts again, on its disk: " + NodeNames.words(restarted.disk()));
-        } else if (event instanceof Healed healed) {
-            healedMicros = healed.atMicros();
+            case ReceivedFromFaulty(long atMicros, var _, int from, SimMessage.Ordering(var message)) ->
+                heard(atMicros, from, message);
+            case Executed executed -> onExecuted(executed);
+            case Restored restored -> onRestored(restored);
+            case Signed signed -> onSigned(signed);
+            case Answered answered -> onAnswered(answered);
+            case Read read -> onRead(read);
+            case CheckpointStable(long atMicros, int replicaId, long sequence) ->
+                add(atMicros, replicaId, Kind.EXECUTES, "checkpoint " + sequence + " is stable");
+            case Diverged(long atMicros, int replicaId, long sequence) ->
+                add(atMicros, replicaId, Kind.DIFFERS, "finds that it has diverged from a quorum after " + sequence);
+            case Suspected(long atMicros, int replicaId, int suspect, String reason) ->
+                add(atMicros, replicaId, Kind.REPORTS, "suspects " + NodeNames.node(suspect, replicas) + ": " + reason);
+            case Blamed blamed -> onBlamed(blamed);
+            case Reported reported -> onReported(reported);
+            case Failed(long atMicros, int replicaId, String error) ->
+                add(atMicros, replicaId, Kind.FAILS, "stops: " + error);
+            case Crashed(long atMicros, int replicaId) -> add(atMicros, replicaId, Kind.FAILS, "crashes");
+            case Restarted(long atMicros, int replicaId, var disk) ->
+                add(atMicros, replicaId, Kind.FAILS, "starts again, on its disk: " + NodeNames.words(disk));
+            case Healed(long atMicros) -> healedMicros = atMicros;
+            default -> {}
         }
     }
 

@@ -197,49 +197,50 @@ final class CommerceOracle {
     }
 
     private void applyPayment(ClientId client, Object request, GroupState state) {
-        if (request instanceof MintAmount mint) {
-            balances.mint(new MintAmount(mint.amount(), clientOf(mint.receiver())), state);
-        } else if (request instanceof Money.Pay pay && balances.parties.containsKey(client)) {
-            balances.pay(client, new Money.Pay(clientOf(pay.to()), pay.amount()), state);
-        } else if (request instanceof Join join) {
-            balances.join(client, join);
-        } else if (request instanceof ChangeSetting change && !change.name().equals("responseSeconds")) {
-            (change.name().equals("bond") ? balances.leastBond : market.feePerSeat).set(Long.parseLong(change.value()));
-        } else if (request instanceof PriceRefund refund) {
-            market.refundPrice(market.sale(refund.sale()));
-        } else if (request instanceof Dust dust) {
-            balances.free.add(dust.receiver(), dust.cents());
+        switch (request) {
+            case MintAmount mint -> balances.mint(new MintAmount(mint.amount(), clientOf(mint.receiver())), state);
+            case Money.Pay pay
+            when balances.parties.containsKey(client) ->
+                balances.pay(client, new Money.Pay(clientOf(pay.to()), pay.amount()), state);
+            case Join join -> balances.join(client, join);
+            case ChangeSetting change
+            when !change.name().equals("responseSeconds") ->
+                (change.name().equals("bond") ? balances.leastBond : market.feePerSeat)
+                        .set(Long.parseLong(change.value()));
+            case PriceRefund refund -> market.refundPrice(market.sale(refund.sale()));
+            case Dust dust -> balances.free.add(dust.receiver(), dust.cents());
+            default -> {}
         }
     }
 
     private void applyTrade(ClientId client, Object request, Reply reply, GroupState state) {
-        if (request instanceof RegisterOffer offer) {
-            market.offer(client, offer);
-        } else if (request instanceof WithdrawOffer offer) {
-            market.withdraw(new ModelSales.Shelf(offer.type(), client));
-        } else if (request instanceof Buy order) {
-            market.buy(
-                    NamedRequest.answer(order, reply)
-                            .value()
-                            .map(Trade::request)
-                            .orElseGet(() -> new RequestId(client, new MessageId(0, 1, 1))),
-                    order,
-                    state);
-        } else if (request instanceof Deliver goods) {
-            market.deliver(market.awaiting(client, goods.request()));
-        } else if (request instanceof DeclineRequest decline) {
-            ModelSales.Sale sale = market.sale(decline.request());
-            if (sale.id().buyer().equals(client) && market.isOverdue(sale, ModelSales.SaleStage.ORDERED)) {
-                market.end(sale);
-            } else {
-                decline(market.awaiting(client, sale.id()), state);
+        switch (request) {
+            case RegisterOffer offer -> market.offer(client, offer);
+            case WithdrawOffer offer -> market.withdraw(new ModelSales.Shelf(offer.type(), client));
+            case Buy order ->
+                market.buy(
+                        NamedRequest.answer(order, reply)
+                                .value()
+                                .map(Trade::request)
+                                .orElseGet(() -> new RequestId(client, new MessageId(0, 1, 1))),
+                        order,
+                        state);
+            case Deliver goods -> market.deliver(market.awaiting(client, goods.request()));
+            case DeclineRequest decline -> {
+                ModelSales.Sale sale = market.sale(decline.request());
+                if (sale.id().buyer().equals(client) && market.isOverdue(sale, ModelSales.SaleStage.ORDERED)) {
+                    market.end(sale);
+                } else {
+                    decline(market.awaiting(client, sale.id()), state);
+                }
             }
-        } else if (request instanceof AcceptGoods accept) {
-            ModelSales.Sale sale = market.sale(accept.request());
-            boolean isOverdue = market.isOverdue(sale, ModelSales.SaleStage.DELIVERED);
-            settled.add(market.pay(isOverdue ? sale : market.disputable(client, sale.id())));
-        } else if (request instanceof Dispute dispute) {
-            market.dispute(market.disputable(client, dispute.request()));
+            case AcceptGoods accept -> {
+                ModelSales.Sale sale = market.sale(accept.request());
+                boolean isOverdue = market.isOverdue(sale, ModelSales.SaleStage.DELIVERED);
+                settled.add(market.pay(isOverdue ? sale : market.disputable(client, sale.id())));
+            }
+            case Dispute dispute -> market.dispute(market.disputable(client, dispute.request()));
+            default -> {}
         }
     }
 
@@ -259,22 +260,26 @@ final class CommerceOracle {
         agreedMicros.set(state.agreedTimeMicros());
         market.nowMicros.set(state.agreedTimeMicros() - state.outageMicros());
         for (Object event : events) {
-            if (event instanceof Received received) {
-                balances.received(received.payment());
-            } else if (event instanceof RequestOpened opened && hasAdvanced) {
-                market.fail(due(opened.request().id(), ModelSales.SaleStage.ORDERED), /* hasRoom= */ true, state);
-            } else if (event instanceof RequestClosed closed && hasAdvanced) {
-                market.fail(due(closed.request().id(), ModelSales.SaleStage.ORDERED), /* hasRoom= */ true, state);
-            } else if (event instanceof Verdict verdict && verdict.ground() instanceof Verdict.Decision decision) {
-                settled.add(market.decide(market.sale(decision.request().orElseThrow()), decision));
-            } else if (event instanceof TradeSettled actual) {
-                expect(
-                        "the settlement",
-                        actual.request(),
-                        settled.isEmpty()
-                                ? market.pay(due(actual.request(), ModelSales.SaleStage.DELIVERED))
-                                : settled.remove(0),
-                        actual);
+            switch (event) {
+                case Received received -> balances.received(received.payment());
+                case RequestOpened opened
+                when hasAdvanced ->
+                    market.fail(due(opened.request().id(), ModelSales.SaleStage.ORDERED), /* hasRoom= */ true, state);
+                case RequestClosed closed
+                when hasAdvanced ->
+                    market.fail(due(closed.request().id(), ModelSales.SaleStage.ORDERED), /* hasRoom= */ true, state);
+                case Verdict verdict
+                when verdict.ground() instanceof Verdict.Decision decision ->
+                    settled.add(market.decide(market.sale(decision.request().orElseThrow()), decision));
+                case TradeSettled actual ->
+                    expect(
+                            "the settlement",
+                            actual.request(),
+                            settled.isEmpty()
+                                    ? market.pay(due(actual.request(), ModelSales.SaleStage.DELIVERED))
+                                    : settled.remove(0),
+                            actual);
+                default -> {}
             }
         }
         InvariantViolationException.unless(settled.isEmpty(), DEADLINES_ARE_MET, "no event announces %s", settled);

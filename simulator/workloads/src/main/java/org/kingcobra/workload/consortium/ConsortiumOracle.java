@@ -187,8 +187,12 @@ final class ConsortiumOracle {
     }
 
     void executed(String replica, DecidedBatch batch, BatchOutcome execution, Function<ByteString, Envelope> reader) {
-        BatchOutcome expected = replay.follow(batch, next -> Optional.of(new Judging(next).judge(next.envelopes().stream().map(reader).toList())))
-                .orElseThrow(() -> new IllegalStateException("no replica has executed the batch before " + batch.sequence()))
+        BatchOutcome expected = replay.follow(
+                        batch,
+                        next -> Optional.of(new Judging(next)
+                                .judge(next.envelopes().stream().map(reader).toList())))
+                .orElseThrow(
+                        () -> new IllegalStateException("no replica has executed the batch before " + batch.sequence()))
                 .execution();
         InvariantViolationException.unless(
                 execution.chainHead().equals(expected.chainHead()),
@@ -474,8 +478,11 @@ final class ConsortiumOracle {
 
         /** Returns the events of the other services. */
         private List<BatchOutcome.Answer> judgeCommerce(List<BatchOutcome.Answer> leaves) {
-            calls.forEach(call ->
-                    commerce.executed(call.operation().client(), call.request(), call.reply(), reference().state()));
+            calls.forEach(call -> commerce.executed(
+                    call.operation().client(),
+                    call.request(),
+                    call.reply(),
+                    reference().state()));
             List<Object> own = new ArrayList<>();
             List<BatchOutcome.Answer> others = new ArrayList<>();
             for (BatchOutcome.Answer leaf : leaves) {
@@ -497,7 +504,8 @@ final class ConsortiumOracle {
                         .nextDueMicros();
                 InvariantViolationException.unless(
                         dueMicros == model.nextDueMicros()
-                                && reference().state().nextDueMicros() <= (model.isBackfilling(version) ? 0 : dueMicros),
+                                && reference().state().nextDueMicros()
+                                        <= (model.isBackfilling(version) ? 0 : dueMicros),
                         DEADLINES_ARE_MET,
                         "the next work is due at %s instead of %s",
                         dueMicros,

@@ -506,7 +506,7 @@ final class Forger {
         ListMultimap<Byte, ByteString> entries = entriesOf(file);
         List<ByteString> decisions = entries.get(DECISION);
         Batch other = Batch.of(List.of(ByteString.copyFromUtf8("the other branch")));
-        return MessageCodec.decode(decisions.isEmpty() ? ByteString.EMPTY : decisions.get(decisions.size() - 1))
+        return MessageCodec.decode(decisions.isEmpty() ? ByteString.EMPTY : decisions.getLast())
                 .map(last -> ((Message.Decided) last).certificate())
                 .filter(last -> last.slot().membership() == membership().id())
                 .map(last -> {

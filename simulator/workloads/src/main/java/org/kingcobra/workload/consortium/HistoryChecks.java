@@ -310,7 +310,7 @@ final class HistoryChecks {
         } else if (random.below(3) == 0) {
             damage(copy);
         } else {
-            Path file = random.below(2) == 0 ? files.get(files.size() - 1) : random.pick(files);
+            Path file = random.below(2) == 0 ? files.getLast() : random.pick(files);
             Files.write(file, group.forger.alteredHistory(read(file)).toByteArray());
         }
         Optional<Audit> unqualified = tryReplay(copy, HistoryReplay.TO_THE_END, Hotfix.NONE)

@@ -53,7 +53,7 @@ public final class ModelJournal {
 
     public <V> void add(List<V> list, V value) {
         list.add(value);
-        undos.push(() -> list.remove(list.size() - 1));
+        undos.push(list::removeLast);
     }
 
     void onUndo(Runnable undo) {

@@ -80,9 +80,12 @@ final class LedgerCheck implements Check {
         }
         BatchExecutor alone = reference.executor();
         reference
-                .follow(new DecidedBatch(event.sequence(), event.envelopes()), batch -> Optional.of(judge(alone, batch)))
+                .follow(
+                        new DecidedBatch(event.sequence(), event.envelopes()),
+                        batch -> Optional.of(judge(alone, batch)))
                 .ifPresent(expected -> InvariantViolationException.unless(
-                        expected.equals(outcome(event.execution(), event.executor().state())),
+                        expected.equals(
+                                outcome(event.execution(), event.executor().state())),
                         InvariantId.AGREEMENT,
                         "after batch %s, replica %s differs from the ledger that the model has checked",
                         event.sequence(),

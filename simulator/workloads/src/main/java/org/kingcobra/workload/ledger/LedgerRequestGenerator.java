@@ -431,7 +431,7 @@ final class LedgerRequestGenerator {
 
     /** The last client gets all entries, so that its own lists need a second page. */
     private Request<?> partOfBurst() {
-        ClientId victim = setting.clients().get(setting.clients().size() - 1);
+        ClientId victim = setting.clients().getLast();
         Request<?> request = burst == Burst.HOLDS
                 ? new Money.Hold(victim, random.below(2)).in(burstAsset)
                 : new Money.Pay(victim, 1).in(burstAsset);

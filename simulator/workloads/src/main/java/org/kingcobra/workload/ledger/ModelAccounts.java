@@ -285,7 +285,7 @@ final class ModelAccounts {
     }
 
     private static long balanceAfter(List<StatementLine> period) {
-        return period.isEmpty() ? 0 : period.get(period.size() - 1).balance();
+        return period.isEmpty() ? 0 : period.getLast().balance();
     }
 
     Payment payment(PaymentOf query, LedgerStep step) {

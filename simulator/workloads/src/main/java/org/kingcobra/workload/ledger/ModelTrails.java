@@ -208,7 +208,7 @@ final class ModelTrails {
 
     private static void checkEditIsDetected(Trail trail) {
         List<Hop> edited = new ArrayList<>(trail.hops());
-        Hop last = edited.remove(edited.size() - 1);
+        Hop last = edited.removeLast();
         edited.add(new Hop(
                 last.payment(),
                 last.sequence() + 1,

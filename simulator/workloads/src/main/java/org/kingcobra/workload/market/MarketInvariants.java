@@ -280,7 +280,7 @@ final class MarketInvariants implements Check {
     private List<Hop> newHops(LedgerService ledger) {
         List<Hop> hops = new ArrayList<>();
         while (hops.addAll(ledger.hopsAfter(lastPayment, Asset.ANY))) {
-            lastPayment = hops.get(hops.size() - 1).payment().number();
+            lastPayment = hops.getLast().payment().number();
         }
         return hops;
     }

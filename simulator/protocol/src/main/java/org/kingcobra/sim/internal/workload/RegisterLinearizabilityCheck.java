@@ -58,14 +58,12 @@ final class RegisterLinearizabilityCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Signed signed) {
-            onSigned(signed);
-        } else if (event instanceof Answered answered) {
-            onAnswered(answered);
-        } else if (event instanceof Read read) {
-            onRead(read);
-        } else if (event instanceof RunEnded ended) {
-            onRunEnded(ended);
+        switch (event) {
+            case Signed signed -> onSigned(signed);
+            case Answered answered -> onAnswered(answered);
+            case Read read -> onRead(read);
+            case RunEnded ended -> onRunEnded(ended);
+            default -> {}
         }
     }
 
