@@ -209,7 +209,8 @@ class LibraryVersionsTest {
         return Stream.of(typed, parsing)
                 .map(mount -> CheckedMounts.beforeStart(List.of(mount), /* isAlone= */ true)
                         .getFirst())
-                .<Map<String, Long>>map(checked -> CheckedFactory.of(checked).orElseThrow().arguments())
+                .<Map<String, Long>>map(
+                        checked -> CheckedFactory.of(checked).orElseThrow().arguments())
                 .toList();
     }
 
