@@ -115,6 +115,25 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-antrun-plugin</artifactId>
             </plugin>
+            <plugin>
+                <!-- The generators of types and values belong to the codec's tests. -->
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <compileSourceRoots combine.children="append">
+                                <compileSourceRoot>${maven.multiModuleProjectDirectory}/bft-core/codec/src/test/java</compileSourceRoot>
+                            </compileSourceRoots>
+                            <testExcludes>
+                                <testExclude>org/kingcobra/codec/*Test.java</testExclude>
+                                <testExclude>org/kingcobra/codec/*Properties.java</testExclude>
+                            </testExcludes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
         </plugins>
     </build>
 </project>

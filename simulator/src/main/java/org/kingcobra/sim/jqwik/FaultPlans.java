@@ -18,7 +18,10 @@ import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.workload.Workload;
 
 /**
  * Fault plans as jqwik arbitraries. To shrink a failing plan, jqwik leaves out faults and makes the others earlier and
@@ -54,12 +57,25 @@ public final class FaultPlans {
                 .map(this::withinBudget);
     }
 
-    /** Random scenarios with the faults of {@link #plans}, which all end after 10 s. */
+    /** Random scenarios with the faults of {@link #plans}, which all end after 10 s. Run them with a workload of your own. */
     public Arbitrary<Scenario> scenarios() {
         return Combinators.combine(Arbitraries.longs().greaterOrEqual(0), plans())
-                .as((seed, plan) -> Simulation.generate(seed, replicas)
+                .as((seed, plan) -> Simulation.generate(seed, replicas, new Placeholder())
                         .healingAt(UNTIL_MICROS)
                         .with(plan));
+    }
+
+    /** Stands for the caller's workload while a scenario is generated. */
+    private static final class Placeholder implements Workload {
+        @Override
+        public String name() {
+            return "test";
+        }
+
+        @Override
+        public Session begin(Setting setting) {
+            throw new UnsupportedOperationException("the caller passes the workload of a run");
+        }
     }
 
     /** Leaves out behaviors of replicas beyond f. */

@@ -3,7 +3,6 @@ package org.kingcobra.sim.service;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.ReferenceExecutor;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.Violations;
@@ -30,15 +30,13 @@ final class OracleCheck implements Check {
 
     private final ServiceOracle oracle;
     private final Violations findings;
-    /** Batches that a replica has executed and the oracle has not, because an earlier one is missing. */
-    private final TreeMap<Long, List<ByteString>> pending = new TreeMap<>();
-
-    private final TreeMap<Long, Outcome> outcomes = new TreeMap<>();
     /** By virtual time, the newest batch of which a client has had an answer. */
     private final TreeMap<Long, Long> acknowledged = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     /** Null before the first batch. */
     private @Nullable StateImage firstState;
+
+    private @Nullable ReferenceExecutor<Outcome> reference;
 
     OracleCheck(ServiceOracle oracle, Violations findings) {
         this.oracle = oracle;
@@ -57,7 +55,9 @@ final class OracleCheck implements Check {
             acknowledged.put(
                     event.atMicros(),
                     Math.max(sequence, acknowledged.lastEntry().getValue()));
-        } else if (event instanceof SimEvent.Read read && firstState != null && pending.isEmpty()) {
+        } else if (event instanceof SimEvent.Read read
+                && firstState != null
+                && reference().isUpToDate()) {
             onRead(read);
         } else if (event instanceof SimEvent.RunEnded ended
                 && firstState != null
@@ -77,19 +77,12 @@ final class OracleCheck implements Check {
         if (firstState == null) {
             oracle.start(event.executor().state().rules());
             firstState = oracle.executor().snapshot();
+            reference = new ReferenceExecutor<>(oracle.executor());
         }
-        BatchExecutor alone = oracle.executor();
-        if (event.sequence() > alone.state().sequence()) {
-            pending.putIfAbsent(event.sequence(), event.envelopes());
-        }
-        while (!oracle.hasFailed() && pending.containsKey(alone.state().sequence() + 1)) {
-            long next = alone.state().sequence() + 1;
-            oracle.apply(new DecidedBatch(next, requireNonNull(pending.remove(next))))
-                    .ifPresent(execution -> outcomes.put(
-                            next, new Outcome(execution, alone.state().stateRoots(), alone.snapshot())));
-        }
-        Outcome expected = outcomes.get(event.sequence());
-        if (!oracle.hasFailed() && expected != null) {
+        Outcome expected = reference()
+                .follow(new DecidedBatch(event.sequence(), event.envelopes()), this::judge)
+                .orElse(null);
+        if (expected != null) {
             Optional<String> answer = oracle.transcript().firstDifference(expected.execution(), event.execution());
             if (answer.isPresent() || !event.executor().state().stateRoots().equals(expected.roots())) {
                 oracle.diverged(
@@ -101,6 +94,17 @@ final class OracleCheck implements Check {
         }
     }
 
+    private ReferenceExecutor<Outcome> reference() {
+        return requireNonNull(reference, "expected a batch first");
+    }
+
+    private Optional<Outcome> judge(DecidedBatch batch) {
+        BatchExecutor alone = oracle.executor();
+        return oracle.apply(batch)
+                .filter(_ -> !oracle.hasFailed())
+                .map(execution -> new Outcome(execution, alone.state().stateRoots(), alone.snapshot()));
+    }
+
     private BatchExecutor oracleAfter(long sequence) {
         if (sequence == oracle.executor().state().sequence()) {
             return oracle.executor();
@@ -108,7 +112,7 @@ final class OracleCheck implements Check {
         return oracle.restore(
                 sequence == 0
                         ? requireNonNull(firstState)
-                        : requireNonNull(outcomes.get(sequence)).state());
+                        : requireNonNull(reference().outcomes().get(sequence)).state());
     }
 
     /** A read must have the oracle's answer after some batch, from the last one that was acknowledged when it began. */

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.util.wire.OperationResult;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 
 /** The oracle's executed commands, and the lines of a report that show them as records. Texts are made only for a report. */
 final class Transcript {

@@ -29,8 +29,8 @@ import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.Workload;
-import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
 
 /** The outcomes of tests of good and of broken services. */
@@ -52,7 +52,7 @@ class SimRunsTest extends ReportFixture {
     @Test
     void everyScheduleHasAgreedTimeIfTheWorkloadNeedsIt() {
         Sim sim = new Sim()
-                .workload(new Timed(Workloads.named("counter")))
+                .workload(new Timed(new StateMachineWorkload("plain", Counting::new, SimRunsTest::add)))
                 .noFaults()
                 .mustReach(Mark.TIME_AGREED);
 
