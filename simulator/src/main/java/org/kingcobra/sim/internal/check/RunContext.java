@@ -1,8 +1,6 @@
 package org.kingcobra.sim.internal.check;
 
-import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
-import java.math.RoundingMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -16,7 +14,6 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.request.Envelope;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
-import org.kingcobra.bft.internal.storage.log.VoteRing;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -43,12 +40,6 @@ public record RunContext(
         BiPredicate<Integer, SignedReply> isSignedBy,
         Predicate<Evidence> proves,
         Supplier<Membership> first) {
-    /** The size of a segment of a replica's log. It is small, so that a run has several. */
-    public static final int SEGMENT_BYTES = 1 << 14;
-
-    /** A replica's ring of votes: small, so that long runs overwrite it. */
-    public static final VoteRing.Capacity RING = new VoteRing.Capacity(4, 1 << 17, 1 << 13);
-
     /** Whether the replica is neither Byzantine nor amnesiac, so that every invariant applies to it. */
     public boolean isCorrect(int replicaId) {
         return !view.isFaulty(replicaId);
@@ -105,9 +96,8 @@ public record RunContext(
      */
     long openMax() {
         long interval = settings.checkpointInterval();
-        long batches =
-                LongMath.divide(settings.deferralBytesMax(), OrderSettings.BATCH_OVERHEAD_BYTES, RoundingMode.UP);
-        long longest = Math.max(1, LongMath.divide(batches, interval, RoundingMode.UP)) * interval;
+        long batches = Math.ceilDiv(settings.deferralBytesMax(), OrderSettings.BATCH_OVERHEAD_BYTES);
+        long longest = Math.max(1, Math.ceilDiv(batches, interval)) * interval;
         return openMin() / interval * longest + openMin() % interval;
     }
 

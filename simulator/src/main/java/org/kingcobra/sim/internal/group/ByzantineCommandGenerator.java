@@ -26,7 +26,7 @@ import org.kingcobra.sim.random.RandomStream;
  * Generates the core commands of Byzantine replicas and clients. From their first command on they see every vote, reply
  * and core command of the run, and may use it. Each signs with its own key only.
  */
-final class ByzantineCommandGenerator implements Observer {
+public final class ByzantineCommandGenerator implements Observer {
     private static final int COMMANDS_MAX = 3;
 
     private final SimGroup group;
@@ -53,27 +53,30 @@ final class ByzantineCommandGenerator implements Observer {
         if (!isWatching) {
             return;
         }
-        if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-            Votes.in(ordering.message()).ifPresent(material::add);
-        } else if (event instanceof ReplyReceived received) {
-            material.add(received.reply());
-        } else if (event instanceof Executed executed && executed.sequence() > seenSequence) {
-            seenSequence = executed.sequence();
-            executed.envelopes().stream()
-                    .flatMap(bytes -> group.identities().envelopes().check(bytes).toOptional().stream())
-                    .flatMap(envelope -> envelope.operations().stream())
-                    .filter(operation -> operation.service() == CoreRequests.TAG)
-                    .map(operation -> CoreModel.parse(operation.payload()))
-                    .filter(command -> !command.hasRead())
-                    .forEach(material::add);
+        switch (event) {
+            case Sent(var _, var _, var _, SimMessage.Ordering(var message)) ->
+                Votes.in(message).ifPresent(material::add);
+            case ReplyReceived received -> material.add(received.reply());
+            case Executed executed
+            when executed.sequence() > seenSequence -> {
+                seenSequence = executed.sequence();
+                executed.envelopes().stream()
+                        .flatMap(bytes -> group.identities().envelopes().check(bytes).toOptional().stream())
+                        .flatMap(envelope -> envelope.operations().stream())
+                        .filter(operation -> operation.service() == CoreRequests.TAG)
+                        .map(operation -> CoreModel.parse(operation.payload()))
+                        .filter(command -> !command.hasRead())
+                        .forEach(material::add);
+            }
+            default -> {}
         }
     }
 
     /** The operations of one envelope; none while all replicas are down. */
-    List<RequestedOperation> draw(Identity sender) {
+    public List<RequestedOperation> draw(Identity sender) {
         isWatching = true;
         List<RequestedOperation> operations = new ArrayList<>();
-        group.newestState(replicaId -> true).ifPresent(executor -> {
+        group.progress().newestState(replicaId -> true).ifPresent(executor -> {
             for (int i = random.below(COMMANDS_MAX); i >= 0; i--) {
                 operations.add(new RequestedOperation(
                         CoreRequests.TAG, generator.any(sender, executor).toByteString()));
@@ -83,12 +86,12 @@ final class ByzantineCommandGenerator implements Observer {
     }
 
     /** An envelope of a replica. It mostly holds only the commands that a replica's key may sign, or none is ordered. */
-    Optional<ByteString> envelopeOf(Identity replica) {
+    public Optional<ByteString> envelopeOf(Identity replica) {
         boolean fitsRole = random.below(8) > 0;
         List<RequestedOperation> operations = draw(replica).stream()
                 .filter(operation -> !fitsRole || CoreModel.isOfReplicas(operation))
                 .toList();
-        long number = group.freshOperation(replica.id());
+        long number = group.progress().freshOperation(replica.id());
         return operations.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

@@ -1,7 +1,5 @@
 package org.kingcobra.sim.internal.group;
 
-import com.google.common.math.LongMath;
-import java.math.RoundingMode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.sim.internal.kernel.EventQueue;
+import org.kingcobra.sim.internal.kernel.SimFrames;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.scenario.Geography;
@@ -20,7 +19,7 @@ import org.kingcobra.sim.scenario.Geography;
  * order. The busy ones share the rates of their hosts with max-min fairness, so no frame waits for one on another
  * connection.
  */
-final class SimConnections implements SimNetwork.Carrier<SimMessage> {
+public final class SimConnections implements SimNetwork.Carrier<SimMessage> {
     /** Sizes are in millionths of a bit, so that bits per second times microseconds is exact. */
     private static final long MICROBITS_PER_BYTE = 8_000_000;
 
@@ -128,7 +127,7 @@ final class SimConnections implements SimNetwork.Carrier<SimMessage> {
     }
 
     /** A time that distance and queues have not exceeded for any frame so far; 0 without a geography. */
-    long transitMicrosMax() {
+    public long transitMicrosMax() {
         busy.forEach(flow -> noteWait(flow.frames.element()));
         return geography.roundTripMicrosMax() / 2 + waitMicrosMax;
     }
@@ -172,7 +171,7 @@ final class SimConnections implements SimNetwork.Carrier<SimMessage> {
         long nextMicros = Long.MAX_VALUE;
         for (Flow flow : busy) {
             long unsent = flow.frames.element().microbits() - flow.sentMicrobits;
-            nextMicros = Math.min(nextMicros, LongMath.divide(unsent, flow.bitsPerSecond, RoundingMode.UP));
+            nextMicros = Math.min(nextMicros, Math.ceilDiv(unsent, flow.bitsPerSecond));
         }
         queue.after(nextMicros, () -> {
             if (plan == plans) {

@@ -27,7 +27,6 @@ import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.ServiceProto;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.internal.model.ModelReleases;
@@ -40,9 +39,9 @@ import org.kingcobra.sim.report.Mark;
  * <p>It checks a part of {@code release-switch}: a refused start changes no file, and the new release opens an old folder only
  * after the group has reached the switch.
  */
-final class SimReleases {
+public final class SimReleases {
     /** The Java release of all replicas. */
-    static final int JAVA = 25;
+    public static final int JAVA = 25;
 
     private final SimGroup group;
     private final boolean isSwitched;
@@ -59,44 +58,44 @@ final class SimReleases {
     }
 
     /** Whether this run has a switch. */
-    boolean isSwitched() {
+    public boolean isSwitched() {
         return isSwitched;
     }
 
-    int first() {
+    public int first() {
         return first;
     }
 
-    int next() {
+    public int next() {
         return Math.max(first + 1, Release.NUMBER);
     }
 
     /** The release of the replica's next start. */
-    int installed(int replicaId) {
+    public int installed(int replicaId) {
         return upgraded.get(replicaId) ? next() : first;
     }
 
-    void install(int replicaId, int release) {
+    public void install(int replicaId, int release) {
         upgraded.set(replicaId, release > first);
     }
 
     /** Whether the replica's last process has stopped for the switch. */
-    boolean hasHalted(int replicaId) {
+    public boolean hasHalted(int replicaId) {
         return halted.get(replicaId);
     }
 
     /** Whether the replica's last start was refused. */
-    boolean wasRefused(int replicaId) {
+    public boolean wasRefused(int replicaId) {
         return refused.get(replicaId);
     }
 
     /** The last batch of the first release; {@link Long#MAX_VALUE} until an honest replica has executed it. */
-    long switchedAt() {
+    public long switchedAt() {
         return switchedAt;
     }
 
     /** Follows the batches of honest replicas. */
-    void executed(BatchExecutor executor) {
+    public void executed(BatchExecutor executor) {
         if (!executor.ownPlatform().runs(executor.nextPlatform())) {
             switchedAt = Math.min(switchedAt, executor.state().sequence());
         }
@@ -108,12 +107,15 @@ final class SimReleases {
                 : options;
     }
 
-    ModelReleases model() {
+    public ModelReleases model() {
         return isSwitched ? new ModelReleases(first, this::servicesOf) : ModelReleases.PLAIN;
     }
 
     private List<ServiceProto> servicesOf(long release) {
-        BatchExecutor executor = group.newExecutor(group.session().mountsIn((int) release), group.executorOptions());
+        BatchExecutor executor = group.services()
+                .newExecutor(
+                        group.session().mountsIn((int) release),
+                        group.services().executorOptions());
         return CoreModel.parse(executor.announcement()).getAnnounce().getServicesList();
     }
 
@@ -123,8 +125,8 @@ final class SimReleases {
                 || !group.isReplica(one)
                 || !group.isReplica(other)
                 || group.replica(one).release() == group.replica(other).release()
-                || group.isByzantine(one)
-                || group.isByzantine(other);
+                || group.faultBudget().isByzantine(one)
+                || group.faultBudget().isByzantine(other);
     }
 
     /** On a replica that stops because it does not fit its group: returns whether it has reached the switch. */
@@ -135,11 +137,11 @@ final class SimReleases {
     }
 
     /** The contents of a replica's log, as the release that has written it reads them. */
-    RecoveryResult inspect(int replicaId) {
-        SimDisk disk = group.disk(replicaId);
+    public RecoveryResult inspect(int replicaId) {
+        SimDisk disk = group.replica(replicaId).disk();
         int writer = isSwitched ? LogSalvage.lastRelease(disk).orElse(first) : first;
         ByteString owner = group.replica(replicaId).logOwner();
-        return ReplicaLog.read(disk, new LogSettings(owner, 1, RunContext.SEGMENT_BYTES, RunContext.RING, writer))
+        return ReplicaLog.read(disk, new LogSettings(owner, 1, SimDisk.SEGMENT_BYTES, SimDisk.RING, writer))
                 .recovered();
     }
 
@@ -153,16 +155,19 @@ final class SimReleases {
         boolean opens =
                 ReleaseGate.refusal(disk, own, () -> isProven(replicaId, own)).isEmpty();
         if (!before.equals(filesOf(disk))) {
-            group.violate(RELEASE_SWITCH, replicaId, "the check of its folder has changed a file");
+            group.log().violate(RELEASE_SWITCH, replicaId, "the check of its folder has changed a file");
         }
         int writer = LogSalvage.lastRelease(disk).orElse(installed(replicaId));
         if (opens && (writer > own.release() || (writer < own.release() && switchedAt == Long.MAX_VALUE))) {
-            group.violate(
-                    RELEASE_SWITCH, replicaId, "release " + own.release() + " opens a folder of release " + writer);
+            group.log()
+                    .violate(
+                            RELEASE_SWITCH,
+                            replicaId,
+                            "release " + own.release() + " opens a folder of release " + writer);
         } else if (!opens) {
-            group.reach(own.release() == first ? Mark.OLD_RELEASE_REFUSED : Mark.EARLY_RELEASE_REFUSED);
+            group.marks().reach(own.release() == first ? Mark.OLD_RELEASE_REFUSED : Mark.EARLY_RELEASE_REFUSED);
         }
-        if (disk == group.disk(replicaId)) { // A twin has another one.
+        if (disk == group.replica(replicaId).disk()) { // A twin has another one.
             halted.clear(replicaId);
             refused.set(replicaId, !opens);
         }
@@ -182,7 +187,7 @@ final class SimReleases {
             boolean isProven =
                     new SwitchProof(group.identities().membership(), new Peers(replicaId), own).isShownByAnyOf(peers);
             if (isProven) {
-                group.reach(Mark.SWITCH_PROVEN);
+                group.marks().reach(Mark.SWITCH_PROVEN);
             }
             return isProven;
         } catch (InterruptedException e) {
@@ -204,15 +209,16 @@ final class SimReleases {
             SimReplica donor = group.replica(peer);
             BackupResponse.Builder response = BackupResponse.newBuilder();
             if (!donor.isCrashed()
-                    && !group.clock(peer).isPaused()
+                    && !group.replica(peer).clock().isPaused()
                     && group.network().reaches(asker, peer)
                     && group.network().reaches(peer, asker)) {
                 ClientId key = group.identities().replica(asker).id();
-                group.guard(
-                        peer,
-                        donor,
-                        () -> response.mergeFrom(
-                                donor.answerBackup(key, request.build()).build()));
+                group.machines()
+                        .guard(
+                                peer,
+                                donor,
+                                () -> response.mergeFrom(
+                                        donor.answerBackup(key, request.build()).build()));
             }
             return CompletableFuture.completedFuture(response.build());
         }

@@ -6,7 +6,7 @@ import org.kingcobra.bft.internal.node.replica.Startup;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.sim.report.Mark;
 
-/** The machines on which {@link SimBoots} starts replicas: those of a simulated group, or of {@link FolderAccidents}. */
+/** The machines on which {@link SimBoots} starts replicas: those of a simulated group, or those of a workload. */
 public interface BootMachines {
     /** The number of machines, with standbys. */
     int machines();

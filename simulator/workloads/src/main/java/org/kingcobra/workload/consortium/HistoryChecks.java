@@ -34,7 +34,7 @@ import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.internal.util.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.util.wire.HistoryEntryProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.script.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -310,7 +310,7 @@ final class HistoryChecks {
         } else if (random.below(3) == 0) {
             damage(copy);
         } else {
-            Path file = random.below(2) == 0 ? files.get(files.size() - 1) : random.pick(files);
+            Path file = random.below(2) == 0 ? files.getLast() : random.pick(files);
             Files.write(file, group.forger.alteredHistory(read(file)).toByteArray());
         }
         Optional<Audit> unqualified = tryReplay(copy, HistoryReplay.TO_THE_END, Hotfix.NONE)

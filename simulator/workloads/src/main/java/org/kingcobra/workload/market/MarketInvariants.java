@@ -47,8 +47,8 @@ import org.kingcobra.market.MarketCommands.LookUpRequest;
 import org.kingcobra.market.MarketCommands.LookUpTrade;
 import org.kingcobra.market.MarketEvents;
 import org.kingcobra.market.MarketService;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
@@ -280,7 +280,7 @@ final class MarketInvariants implements Check {
     private List<Hop> newHops(LedgerService ledger) {
         List<Hop> hops = new ArrayList<>();
         while (hops.addAll(ledger.hopsAfter(lastPayment, Asset.ANY))) {
-            lastPayment = hops.get(hops.size() - 1).payment().number();
+            lastPayment = hops.getLast().payment().number();
         }
         return hops;
     }
