@@ -13,6 +13,10 @@
     <artifactId>wallets</artifactId>
     <version>1.0</version>
 
+    <properties>
+        <java.version>25</java.version>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.kingcobra</groupId>

@@ -22,6 +22,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
+import org.kingcobra.cli.MainMethod;
 import org.kingcobra.testing.Programs;
 
 /** An example with the folder layout of Maven, compiled against the class path of this build. */
@@ -39,7 +40,7 @@ final class CompiledExample implements AutoCloseable {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         try {
             System.setOut(new PrintStream(printed, true, UTF_8));
-            loader.loadClass(mainClass).getMethod("main", String[].class).invoke(null, (Object) arguments);
+            MainMethod.run(loader.loadClass(mainClass), arguments);
         } finally {
             System.setOut(standard);
         }

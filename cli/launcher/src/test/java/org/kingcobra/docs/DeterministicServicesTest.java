@@ -31,7 +31,7 @@ class DeterministicServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Hoarder.java, Hoarder", "invoices/Invoices.java, Invoices"})
+    @CsvSource({"Hoarder.java, Hoarder$BoxOffice", "invoices/Invoices.java, Invoices"})
     void anExamplePasses(String file, String name, @TempDir Path classes) throws Exception {
         Programs.javac(Path.of("../../docs/examples", file), classes);
         try (URLClassLoader loader = new URLClassLoader(

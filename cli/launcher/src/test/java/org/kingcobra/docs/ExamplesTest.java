@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kingcobra.cli.MainMethod;
 import org.kingcobra.testing.Programs;
 import org.kingcobra.testing.ShareOfTries;
 
@@ -55,7 +56,7 @@ class ExamplesTest {
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {classes.toUri().toURL()}, ExamplesTest.class.getClassLoader())) {
             System.setOut(new PrintStream(printed, true, UTF_8));
-            loader.loadClass(name).getMethod("main", String[].class).invoke(null, (Object) new String[0]);
+            MainMethod.run(loader.loadClass(name));
         } finally {
             System.setOut(standard);
         }

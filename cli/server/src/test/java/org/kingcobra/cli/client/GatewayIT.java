@@ -62,6 +62,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.MainMethod;
 import org.kingcobra.http.internal.AccessToken;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
@@ -249,7 +250,7 @@ class GatewayIT {
         }
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {classes.toUri().toURL()}, GatewayIT.class.getClassLoader())) {
-            loader.loadClass(name).getMethod("main", String[].class).invoke(null, (Object) arguments);
+            MainMethod.run(loader.loadClass(name), arguments);
         }
     }
 

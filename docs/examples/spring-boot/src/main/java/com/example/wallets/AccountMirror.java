@@ -95,7 +95,7 @@ class AccountMirror {
             Statement oldest = statement(account, 0);
             long expired = oldest.lines().isEmpty()
                     ? oldest.lineCount()
-                    : oldest.lines().get(0).line() - 1;
+                    : oldest.lines().getFirst().line() - 1;
             if (expired > 0) {
                 LOG.warn(
                         "The mirror of {} begins after line {}, because the ledger no longer retains the earlier ones",

@@ -56,7 +56,8 @@ class WalletsController {
     Overview wallet(@RequestHeader("Authorization") String token) {
         Client user = client.as(Secrets.keyOf(token));
         Summary own = user.call(new MyWallet());
-        long balance = user.call(new BalancesOf(List.of(own.owner()))).get(0).value();
+        long balance =
+                user.call(new BalancesOf(List.of(own.owner()))).getFirst().value();
         return new Overview(own.name(), balance, own.fees(), own.payments());
     }
 

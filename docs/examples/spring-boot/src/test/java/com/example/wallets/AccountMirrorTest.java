@@ -75,7 +75,7 @@ class AccountMirrorTest {
         assertEquals(List.of(100L, 200L, 300L, 400L, 500L), balances());
         assertThrows(
                 IllegalStateException.class,
-                () -> mirror.post(new Received(events.get(0).payment(), 2, 200)));
+                () -> mirror.post(new Received(events.getFirst().payment(), 2, 200)));
     }
 
     @Test

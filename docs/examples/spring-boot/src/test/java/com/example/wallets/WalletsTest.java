@@ -33,7 +33,7 @@ class WalletsTest {
     }
 
     private static long balanceOf(Client user) {
-        return user.call(new BalancesOf(List.of(user.id()))).get(0).value();
+        return user.call(new BalancesOf(List.of(user.id()))).getFirst().value();
     }
 
     @BeforeEach
