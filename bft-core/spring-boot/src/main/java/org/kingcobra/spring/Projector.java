@@ -294,16 +294,18 @@ final class Projector<E> implements AutoCloseable {
     }
 
     private String describe(Throwable failure) {
-        if (failure instanceof EventsUnavailableException) {
-            return "the group does not answer: check its health";
-        } else if (failure instanceof PositionLostException lost) {
-            return describeLoss(lost);
-        } else if (failure instanceof PositionRow.ImplicitCommitException stop) {
-            return describeImplicitCommit(stop);
-        } else if (failure instanceof UnreadableEventException unreadable) {
-            return unreadable.getMessage() + ". To skip this event permanently instead, run: "
-                    + moveTo(unreadable.position());
-        }
+        return switch (failure) {
+            case EventsUnavailableException _ -> "the group does not answer: check its health";
+            case PositionLostException lost -> describeLoss(lost);
+            case PositionRow.ImplicitCommitException stop -> describeImplicitCommit(stop);
+            case UnreadableEventException unreadable ->
+                unreadable.getMessage() + ". To skip this event permanently instead, run: "
+                        + moveTo(unreadable.position());
+            default -> describeFailedTransaction(failure);
+        };
+    }
+
+    private String describeFailedTransaction(Throwable failure) {
         String cause = Throwables.getRootCause(failure).toString();
         return handling.map(event -> "the transaction failed on event "
                         + event.position().number() + " (" + event.name() + "): " + cause

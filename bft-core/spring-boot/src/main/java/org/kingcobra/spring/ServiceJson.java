@@ -94,7 +94,7 @@ final class ServiceJson {
         }
 
         private int index() {
-            return schema.entries().get(0).type();
+            return schema.entries().getFirst().type();
         }
     }
 
@@ -172,12 +172,12 @@ final class ServiceJson {
     }
 
     private static Stream<Class<?>> classOf(Shape shape) {
-        if (shape instanceof Shape.Struct struct && !struct.isBox()) {
-            return Stream.of(struct.type());
-        } else if (shape instanceof Shape.Generated generated) {
-            return Stream.of(generated.prototype().getClass());
-        }
-        return shape instanceof Shape.Union union ? Stream.of(union.type()) : Stream.empty();
+        return switch (shape) {
+            case Shape.Struct struct when !struct.isBox() -> Stream.of(struct.type());
+            case Shape.Generated(var prototype) -> Stream.of(prototype.getClass());
+            case Shape.Union union -> Stream.of(union.type());
+            default -> Stream.empty();
+        };
     }
 
     /** The gateway's mapping would reveal a field that {@code @JsonIgnore} hides. */

@@ -359,9 +359,9 @@ public final class StandardServices {
 
     /** Adds request ids to a lone {@code StateMachine}, if the settings name their retention. A gateway needs them. */
     public static List<Mount> withRequestIds(List<Mount> own, Map<String, String> settings) {
-        boolean isStateMachine = own.size() == 1 && own.get(0).name().equals("state-machine");
+        boolean isStateMachine = own.size() == 1 && own.getFirst().name().equals("state-machine");
         return isStateMachine && settings.containsKey(REQUEST_ID_SECONDS)
-                ? List.of(own.get(0), requestIds(settings))
+                ? List.of(own.getFirst(), requestIds(settings))
                 : own;
     }
 

@@ -21,7 +21,7 @@ public final class TextColumns {
      * @param isRightAligned takes the index of a column
      */
     public static List<String> align(List<List<String>> rows, IntPredicate isRightAligned) {
-        int[] widths = new int[rows.get(0).size()];
+        int[] widths = new int[rows.getFirst().size()];
         for (List<String> row : rows) {
             Arrays.setAll(
                     widths,

@@ -138,7 +138,7 @@ public final class ConsoleReader {
 
     /** A conviction never changes, and a later one has a higher number. */
     private void readConvictions() {
-        long known = convictions.isEmpty() ? 0 : convictions.get(0).number();
+        long known = convictions.isEmpty() ? 0 : convictions.getFirst().number();
         List<Verdict> fresh = new ArrayList<>();
         int pageEnd = 0;
         while (fresh.size() == pageEnd && pageEnd < CONVICTIONS_MAX) {

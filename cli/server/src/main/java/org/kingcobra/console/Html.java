@@ -59,7 +59,7 @@ public final class Html {
     public static Html of(String template, Object... values) {
         List<String> parts = Splitter.on("{}").splitToList(template);
         checkArgument(parts.size() == values.length + 1, "expected %s values, got %s", parts.size() - 1, values.length);
-        StringBuilder markup = new StringBuilder(parts.get(0));
+        StringBuilder markup = new StringBuilder(parts.getFirst());
         for (int i = 0; i < values.length; i++) {
             append(markup, values[i]);
             markup.append(parts.get(i + 1));
@@ -237,16 +237,13 @@ public final class Html {
     }
 
     private static void append(StringBuilder markup, Object value) {
-        if (value instanceof Html html) {
-            markup.append(html.markup);
-        } else if (value instanceof Stream<?> stream) {
-            stream.forEachOrdered(element -> append(markup, element));
-        } else if (value instanceof Optional<?> optional) {
-            optional.ifPresent(element -> append(markup, element));
-        } else if (value instanceof Instant instant) {
-            markup.append("<time>").append(TIME.format(instant)).append("</time>");
-        } else {
-            markup.append(HtmlEscapers.htmlEscaper().escape(visible(value.toString())));
+        switch (value) {
+            case Html html -> markup.append(html.markup);
+            case Stream<?> stream -> stream.forEachOrdered(element -> append(markup, element));
+            case Optional<?> optional -> optional.ifPresent(element -> append(markup, element));
+            case Instant instant ->
+                markup.append("<time>").append(TIME.format(instant)).append("</time>");
+            default -> markup.append(HtmlEscapers.htmlEscaper().escape(visible(value.toString())));
         }
     }
 

@@ -108,7 +108,7 @@ record MoneyPages(Client client, KeyNames names, Amounts amounts) {
     Optional<Detail> coin(CoinId coin, long fromPayment, long after) {
         Optional<Trail> hops = Lookups.find(client, new TrailOf(coin, fromPayment).in(Asset.ANY));
         Optional<CoinState> state =
-                Lookups.find(client, new HoldersOf(List.of(coin)).in(Asset.ANY)).map(states -> states.get(0));
+                Lookups.find(client, new HoldersOf(List.of(coin)).in(Asset.ANY)).map(states -> states.getFirst());
         Optional<String> asset = state.flatMap(CoinState::asset)
                 .or(() -> hops.flatMap(page -> page.hops().stream().findFirst())
                         .map(hop -> hop.payment().asset()));

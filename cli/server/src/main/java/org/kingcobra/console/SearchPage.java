@@ -78,7 +78,7 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
                         .map(paid -> money.including(paid.asset()).describe(paid, names::unlinked));
             case "coin" ->
                 Lookups.find(client, new HoldersOf(List.of(new CoinId(number))).in(Asset.ANY))
-                        .map(states -> states.get(0))
+                        .map(states -> states.getFirst())
                         .map(coin -> coin.asset()
                                 .map(asset -> money.including(asset).amounts().text(coin.denomination(), asset))
                                 .map(worth -> Html.of("worth {}, {}", worth, money.condition(coin)))

@@ -37,7 +37,7 @@ public record StorageUse(Map<String, Usage> stores, List<String> lines, List<Fin
                         .map(GroupStatus.SelfReport::storage)
                         .filter(stores -> !stores.isEmpty())
                         .ifPresent(stores -> byReplica.put(member.id(), stores)));
-        boolean isForecast = !shares.isEmpty() && !shares.get(0).share().equals(ShareForecast.OPEN_GROUP);
+        boolean isForecast = !shares.isEmpty() && !shares.getFirst().share().equals(ShareForecast.OPEN_GROUP);
         return of(byReplica, status::votes, isForecast);
     }
 

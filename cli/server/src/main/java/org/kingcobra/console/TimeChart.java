@@ -40,8 +40,8 @@ final class TimeChart {
 
     private TimeChart(List<Point> points, BigDecimal low) {
         this.points = points;
-        long endMillis = points.get(points.size() - 1).at.toEpochMilli();
-        spanMillis = Math.max(2_000, endMillis - points.get(0).at.toEpochMilli());
+        long endMillis = points.getLast().at.toEpochMilli();
+        spanMillis = Math.max(2_000, endMillis - points.getFirst().at.toEpochMilli());
         startMillis = endMillis - spanMillis;
         BigDecimal high = Collections.max(Lists.transform(points, point -> point.high.max(point.value)));
         step = roundStep(high.subtract(low));
@@ -99,7 +99,7 @@ final class TimeChart {
                 runs(gap).stream().map(this::run),
                 points.stream().map(this::tip),
                 label,
-                points.get(points.size() - 1).at);
+                points.getLast().at);
     }
 
     private List<List<Point>> runs(Duration gap) {

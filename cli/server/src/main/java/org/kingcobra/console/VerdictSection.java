@@ -173,12 +173,14 @@ final class VerdictSection {
 
     /** The ground of a verdict in a few words. */
     static String gist(Verdict verdict) {
-        if (verdict.ground() instanceof Verdict.Proof proof) {
-            return Statuses.render(proof.subject());
-        } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
-            return Statuses.render(alarm.observed());
-        }
-        Verdict.Decision decision = (Verdict.Decision) verdict.ground();
+        return switch (verdict.ground()) {
+            case Verdict.Proof proof -> Statuses.render(proof.subject());
+            case Verdict.Alarm alarm -> Statuses.render(alarm.observed());
+            case Verdict.Decision decision -> gistOfDecision(decision);
+        };
+    }
+
+    private static String gistOfDecision(Verdict.Decision decision) {
         return switch (decision.outcome()) {
             case CONCEDED -> "conceded by the accused";
             case UNJUDGED -> "claim stands: most arbiters cannot judge this type";
@@ -191,43 +193,44 @@ final class VerdictSection {
         };
     }
 
-    private static Panel lastPanel(Verdict.Decision decision) {
-        return decision.panels().get(decision.panels().size() - 1);
-    }
-
     private static String tally(Verdict.Decision decision, Panel.Vote winning) {
-        Panel panel = lastPanel(decision);
+        Panel panel = decision.panels().getLast();
         return (decision.panels().size() > 1 ? " on appeal" : "") + " by " + panel.count(winning) + " of "
                 + Html.count(panel.seats(), "arbiter");
     }
 
     private Stream<Html> ground(Verdict verdict) {
         Html gist = Html.of("<bdi>{}</bdi>", gist(verdict));
-        if (verdict.ground() instanceof Verdict.Proof proof) {
-            Optional<String> paid =
-                    verdict.victim().map(_ -> ", " + names.bond(proof.compensation()) + " paid to the victim");
-            return Stream.of(
-                    fact("Evidence", Html.of("{}{}", gist, bytes(proof.evidence()))),
-                    fact("Error", "None, if the code that verified it is right."),
-                    fact("Bond", Html.of("{} forfeited{}.", names.bond(proof.forfeited()), paid)));
-        } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
-            String observations = Html.number(BigDecimal.TWO.pow(alarm.thresholdBits())) + " observations";
-            String premise = Statuses.render(alarm.premise());
-            return Stream.of(
-                    fact("Evidence", gist),
-                    fact("Error", "An honest key raises this alarm at most once in " + observations + ", on average."),
-                    fact("Premise", Html.of("That bound holds only if <bdi>{}</bdi>.", premise)));
-        }
-        Verdict.Decision decision = (Verdict.Decision) verdict.ground();
-        return Streams.concat(
-                decision
-                        .matter()
-                        .money()
-                        .flatMap(MoneyTrail::disputed)
-                        .map(money -> fact("Award", award(decision, money)))
-                        .stream(),
-                hearing(decision.matter(), decision.panels()),
-                Stream.of(fact("Error", error(decision))));
+        return switch (verdict.ground()) {
+            case Verdict.Proof proof -> {
+                Optional<String> paid =
+                        verdict.victim().map(_ -> ", " + names.bond(proof.compensation()) + " paid to the victim");
+                yield Stream.of(
+                        fact("Evidence", Html.of("{}{}", gist, bytes(proof.evidence()))),
+                        fact("Error", "None, if the code that verified it is right."),
+                        fact("Bond", Html.of("{} forfeited{}.", names.bond(proof.forfeited()), paid)));
+            }
+            case Verdict.Alarm alarm -> {
+                String observations = Html.number(BigDecimal.TWO.pow(alarm.thresholdBits())) + " observations";
+                String premise = Statuses.render(alarm.premise());
+                yield Stream.of(
+                        fact("Evidence", gist),
+                        fact(
+                                "Error",
+                                "An honest key raises this alarm at most once in " + observations + ", on average."),
+                        fact("Premise", Html.of("That bound holds only if <bdi>{}</bdi>.", premise)));
+            }
+            case Verdict.Decision decision ->
+                Streams.concat(
+                        decision
+                                .matter()
+                                .money()
+                                .flatMap(MoneyTrail::disputed)
+                                .map(money -> fact("Award", award(decision, money)))
+                                .stream(),
+                        hearing(decision.matter(), decision.panels()),
+                        Stream.of(fact("Error", error(decision))));
+        };
     }
 
     /** On the market, the claimant is the buyer, and its share is rounded down. */
@@ -313,7 +316,7 @@ final class VerdictSection {
         if (decision.outcome() != Verdict.Outcome.UPHELD && decision.outcome() != Verdict.Outcome.REJECTED) {
             return "No error is stated, because no panel has decided.";
         }
-        Panel panel = lastPanel(decision);
+        Panel panel = decision.panels().getLast();
         BigDecimal percent = BigDecimal.valueOf(panel.errorMillionths(), 4).round(new MathContext(3, RoundingMode.UP));
         return "Such a panel errs in at most " + percent.stripTrailingZeros().toPlainString() + " % of its cases, if "
                 + decision.assumptions() + ". That allows for " + Html.count(panel.corruptMax(), "corrupt arbiter")

@@ -75,7 +75,7 @@ public final class Cloud implements AutoCloseable {
      * @param engine by name; empty takes the library's own
      */
     public static Cloud onGroup(Population population, Optional<String> engine) {
-        String own = Replicas.engines().get(0);
+        String own = Replicas.engines().getFirst();
         boolean hasStandby = engine.orElse(own).equals(own);
         List<Identity> replicas = IntStream.range(0, Population.REPLICAS + (hasStandby ? 1 : 0))
                 .mapToObj(id -> ParticipantKeys.identity(population, replica(id)))
@@ -117,7 +117,7 @@ public final class Cloud implements AutoCloseable {
                 .map(name -> ParticipantKeys.identity(population, name).id())
                 .toList();
         int corruptPermille =
-                (1_000 * population.with(MemberBehavior.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
+                Math.ceilDiv(1_000 * population.with(MemberBehavior.FALSE_VOTER).size(), roll.size());
         PanelAssumptions defaults = PanelAssumptions.DEFAULT;
         return List.of(
                 Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP).withGrant(MarketService.TAG)),

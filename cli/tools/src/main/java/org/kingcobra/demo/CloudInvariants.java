@@ -50,7 +50,7 @@ final class CloudInvariants {
     }
 
     private static InvariantCheck equal(String name, List<ReplicaStatus> replicas, Function<ReplicaStatus, ?> part) {
-        ReplicaStatus first = replicas.get(0);
+        ReplicaStatus first = replicas.getFirst();
         return none(
                 name,
                 "not where replica-" + first.replica() + " is",

@@ -58,7 +58,7 @@ record MoneyAct(Population population, ParticipantKeys participants, ServiceHost
         PaymentSlip slip = PaymentSlip.sign(
                 participants.client(spender).groupId(),
                 participants.identity(spender),
-                new Spend(coins.get(0).id(), coins.get(0).hop(), participants.id(victim)),
+                new Spend(coins.getFirst().id(), coins.getFirst().hop(), participants.id(victim)),
                 ServiceHost.epochMicros(Duration.ofHours(1)));
         MacTransaction flight = purse.transaction();
         coins.forEach(coin -> flight.pay(coin, participants.id("second key of " + spender)));

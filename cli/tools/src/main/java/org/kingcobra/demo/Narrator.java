@@ -161,7 +161,7 @@ record Narrator(
                         seller, market.refusedDisputes(seller)),
                 line(
                         "Its quality of service is %.2f, against %.2f without an outage. %s",
-                        qos(record), qos(record(honest.get(honest.size() - 1))), standing(record)));
+                        qos(record), qos(record(honest.getLast())), standing(record)));
     }
 
     private static double qos(MemberRecord record) {

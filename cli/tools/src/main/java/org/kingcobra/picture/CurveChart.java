@@ -106,7 +106,7 @@ public record CurveChart(
                 color,
                 hasDots ? 2.5 : 1.3,
                 dashes);
-        Point previous = curve.points().get(0);
+        Point previous = curve.points().getFirst();
         for (Point point : hasDots ? curve.points() : List.<Point>of()) {
             if (point.isHollow()) {
                 svg.add(

@@ -151,8 +151,9 @@ public final class FlowPicture {
     private void addGroup(List<String> members, String suffix, String color, Map<String, Integer> places) {
         if (!members.isEmpty()) {
             members.forEach(member -> places.put(member, nodes.size()));
-            String label =
-                    members.size() == 1 ? Svg.shorten(members.get(0), 22) : HtmlReport.cell(members.size()) + suffix;
+            String label = members.size() == 1
+                    ? Svg.shorten(members.getFirst(), 22)
+                    : HtmlReport.cell(members.size()) + suffix;
             nodes.add(new Node(label, label, color, false));
         }
     }

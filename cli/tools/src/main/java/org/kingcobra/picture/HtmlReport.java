@@ -37,7 +37,7 @@ public final class HtmlReport {
     public record Section(
             String title, String note, Map<String, ?> figures, List<String> columns, List<? extends List<?>> rows) {
         public boolean isNumeric(int column) {
-            return !rows.isEmpty() && rows.get(0).get(column) instanceof Number;
+            return !rows.isEmpty() && rows.getFirst().get(column) instanceof Number;
         }
     }
 
@@ -59,7 +59,7 @@ public final class HtmlReport {
     }
 
     private static String page(List<Section> sections, Collection<String> pictures, String style) {
-        Section head = sections.get(0);
+        Section head = sections.getFirst();
         StringBuilder page = new StringBuilder("""
                 <!DOCTYPE html>
                 <html lang='en'><head><meta charset='utf-8'/><meta name='viewport' content='width=device-width'/>

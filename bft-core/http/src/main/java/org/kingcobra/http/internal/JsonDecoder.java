@@ -115,7 +115,7 @@ public final class JsonDecoder {
             String value = switch (member.label()) {
                 case MAP -> "{" + String.join(",", found) + "}";
                 case LIST, UNPACKED_LIST, SET, PAIRS -> "[" + String.join(",", found) + "]";
-                case OPTIONAL -> found.isEmpty() ? "null" : found.get(found.size() - 1);
+                case OPTIONAL -> found.isEmpty() ? "null" : found.getLast();
                 case ONE -> single(member, values);
             };
             if (type.form() == Form.BOX) {
@@ -135,7 +135,7 @@ public final class JsonDecoder {
         List<String> found = values.get(member.number());
         return found.isEmpty()
                 ? value(schema.type(member.type()), CodedInputStream.newInstance(new byte[Long.BYTES]))
-                : found.get(found.size() - 1);
+                : found.getLast();
     }
 
     /** An entry of a map, as the member of an object. */

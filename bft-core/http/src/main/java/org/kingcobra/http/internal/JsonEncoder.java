@@ -167,7 +167,7 @@ public final class JsonEncoder {
 
     private ByteString message(DataType type, String path, Node node) throws IOException {
         if (type.form() == Form.BOX) {
-            return field(type.members().get(0), path, node);
+            return field(type.members().getFirst(), path, node);
         } else if (type.form() == Form.DURATION || type.form() == Form.INSTANT) {
             return scalar(type, path, node);
         }

@@ -205,7 +205,7 @@ public final class OpenApi {
                 "operationId",
                 operationId(path),
                 "tags",
-                List.of(events.get(0).service()),
+                List.of(events.getFirst().service()),
                 "description",
                 "Several types of events in one order.",
                 "parameters",
@@ -325,7 +325,7 @@ public final class OpenApi {
         DataType type = routes.schema().type(index);
         return switch (type.form()) {
             case RECORD, GENERATED, UNION, ENUM -> reference(component(index, type));
-            case BOX -> schema(type.members().get(0), takesNumbers);
+            case BOX -> schema(type.members().getFirst(), takesNumbers);
             case BOOL -> ImmutableMap.of("type", "boolean");
             case BYTE, SHORT, INT32, SINT32, SFIXED32 -> typed("integer", "int32");
             case UINT32, FIXED32 -> typed("integer", "int64");

@@ -138,7 +138,7 @@ public final class RelayApi extends GatewayApi {
             if (!servesOpenGroup) {
                 requireListedClients();
             }
-            String name = isObserved() ? nameOf(envelope.operations().get(0)) : "";
+            String name = isObserved() ? nameOf(envelope.operations().getFirst()) : "";
             var _ = labels.lookUp(name);
             try {
                 return HttpApi.response(HttpResponseStatus.OK, HttpApi.RECEIPT, receipt(envelope, scope));
@@ -190,12 +190,12 @@ public final class RelayApi extends GatewayApi {
     }
 
     private Envelope accepted(ByteString body) throws HttpProblem {
-        Decoded<Envelope> checked = relay.check(body);
-        if (checked instanceof Decoded.Invalid<Envelope> invalid) {
-            throw new HttpProblem(HttpResponseStatus.BAD_REQUEST, "INVALID_ENVELOPE", invalid.reason());
-        }
-        Envelope envelope = checked.toOptional().orElseThrow();
-        if (!isServed(envelope.operations().get(0))) {
+        Envelope envelope = switch (relay.check(body)) {
+            case Decoded.Valid<Envelope>(Envelope valid) -> valid;
+            case Decoded.Invalid<Envelope>(String reason) ->
+                throw new HttpProblem(HttpResponseStatus.BAD_REQUEST, "INVALID_ENVELOPE", reason);
+        };
+        if (!isServed(envelope.operations().getFirst())) {
             throw new HttpProblem(
                     HttpResponseStatus.FORBIDDEN,
                     "NOT_SERVED",

@@ -117,7 +117,7 @@ final class RetainedEventStream {
                                     : "")
                     .append("id: " + event.position() + "\ndata: " + json(path, event.value()) + "\n\n");
         }
-        if (events.isEmpty() || !events.get(events.size() - 1).position().equals(page.position())) {
+        if (events.isEmpty() || !events.getLast().position().equals(page.position())) {
             text.append(ServerSentEvents.position(page.position().toString()));
         }
         return text.toString();

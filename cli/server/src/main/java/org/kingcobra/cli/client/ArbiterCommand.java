@@ -73,7 +73,7 @@ public final class ArbiterCommand extends Subcommand {
         if (signers.isEmpty()) {
             return untilInterrupted();
         }
-        String name = signers.get(0);
+        String name = signers.getFirst();
         Judge judge = announcing(name, judge());
         connection.signer = name;
         return connection.connected(Set.of(), this::waitForGroup, text -> {

@@ -128,28 +128,28 @@ public final class ClientCommand extends Subcommand {
         if (input != null) {
             words = Stream.concat(words.stream(), Stream.of(textOf(input))).toList();
         }
-        String first = words.get(0);
+        String first = words.getFirst();
         boolean isSingle = first.equals(TextCommand.IN) || Verb.named(first).isPresent();
         refuseUnless(isSingle && !first.equals(Verb.DESCRIBE.word()), "a single command or query", "--receipt");
         refuseUnless(isSingle, "a single command", "--id");
         refuseUnless(first.equals("watch"), "watch", "--count");
         refuseUnless(first.equals("sell"), "sell", "--loss-max", "--warranty", "--concurrency");
-        if (isRecoverable && !(words.get(0).equals("key") && words.size() == 3)) {
+        if (isRecoverable && !(words.getFirst().equals("key") && words.size() == 3)) {
             throw new UsageException("--recoverable belongs to a consent: expected key NAME PARTY");
-        } else if (words.get(0).equals("key")) {
+        } else if (words.getFirst().equals("key")) {
             return key();
         }
         connection.preferOwnKey(
-                /* onlyReads= */ Set.of("renew", "watch", "schema").contains(words.get(0)));
-        if (words.get(0).equals("renew")) {
+                /* onlyReads= */ Set.of("renew", "watch", "schema").contains(words.getFirst()));
+        if (words.getFirst().equals("renew")) {
             return connected(client -> renew(client.client()));
         }
-        if (words.get(0).equals("watch") || words.equals(List.of("schema"))) {
+        if (words.getFirst().equals("watch") || words.equals(List.of("schema"))) {
             return connected(this::watchOrPrintSchema);
         }
-        if (words.get(0).equals("await") || words.get(0).equals("sell")) {
+        if (words.getFirst().equals("await") || words.getFirst().equals("sell")) {
             if (connection.signer == null) {
-                throw new UsageException("no signing key was specified for " + words.get(0) + ": add --as NAME");
+                throw new UsageException("no signing key was specified for " + words.getFirst() + ": add --as NAME");
             }
             return connected(this::awaitOrSell);
         }
@@ -180,7 +180,7 @@ public final class ClientCommand extends Subcommand {
     private void refuseUnless(boolean isUsed, String user, String... options) {
         for (String option : options) {
             if (!isUsed && spec().commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new UsageException(option + " needs " + user + ", got " + SafeText.of(words.get(0)));
+                throw new UsageException(option + " needs " + user + ", got " + SafeText.of(words.getFirst()));
             }
         }
     }
@@ -260,7 +260,7 @@ public final class ClientCommand extends Subcommand {
 
     private int awaitOrSell(TextClient client) {
         List<String> arguments = words.subList(1, words.size());
-        if (words.get(0).equals("sell")) {
+        if (words.getFirst().equals("sell")) {
             return sell(client.client(), arguments);
         }
         checkArgument(arguments.size() == 1, "wrong arguments: expected await CASE");

@@ -51,8 +51,8 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
     Plan command(Verb verb, List<String> words) {
         return switch (verb) {
             case LEAVE -> new Plan(new Leave(), "");
-            case ACCEPT -> new Plan(new AcceptGoods(names.request(words.get(0))), "accepted=" + words.get(0));
-            case DISPUTE -> new Plan(new Dispute(names.request(words.get(0))), "");
+            case ACCEPT -> new Plan(new AcceptGoods(names.request(words.getFirst())), "accepted=" + words.getFirst());
+            case DISPUTE -> new Plan(new Dispute(names.request(words.getFirst())), "");
             case CONTEST ->
                 new Plan(
                         litigant.contestCommand(Interpreter.value(client.submit(new LookUpCase(caseNumber(words))))),
@@ -84,7 +84,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                 case MEMBERS ->
                     words.isEmpty()
                             ? members(court)
-                            : Stream.of(row(client.call(new LookUpMember(names.key(words.get(0))))));
+                            : Stream.of(row(client.call(new LookUpMember(names.key(words.getFirst())))));
                 case CANDIDATES ->
                     court
                             .records(client.call(new LookUpTree()).stream()

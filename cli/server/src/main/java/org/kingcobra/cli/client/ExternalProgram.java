@@ -62,7 +62,7 @@ record ExternalProgram(List<String> command, Duration timeout) {
                         .start());
                 if (Files.size(out) > outputBytesMax) {
                     throw new IOException("the output is too long: expected at most " + outputBytesMax + " bytes from "
-                            + command.get(0) + ", got " + Files.size(out));
+                            + command.getFirst() + ", got " + Files.size(out));
                 }
                 return ByteString.copyFrom(Files.readAllBytes(out));
             } finally {
@@ -79,13 +79,13 @@ record ExternalProgram(List<String> command, Duration timeout) {
         RUNNING.add(process);
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(command.get(0) + " did not exit within " + timeout.toSeconds() + " s");
+                throw new IOException(command.getFirst() + " did not exit within " + timeout.toSeconds() + " s");
             } else if (process.exitValue() != 0) {
-                throw new IOException(command.get(0) + " exited with status " + process.exitValue());
+                throw new IOException(command.getFirst() + " exited with status " + process.exitValue());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the wait for " + command.get(0) + " was interrupted", e);
+            throw new IOException("the wait for " + command.getFirst() + " was interrupted", e);
         } finally {
             end(process);
             RUNNING.remove(process);

@@ -90,7 +90,7 @@ record FusionVerbs(Client fusion, AddressBook names) {
     static Optional<FusionStatus> notCounted(Reply reply) {
         return Answer.of(reply, NamedRequest.answerCodec(SubmitValues.class))
                 .value()
-                .map(statuses -> (FusionStatus) ((List<?>) statuses).get(0))
+                .map(statuses -> (FusionStatus) ((List<?>) statuses).getFirst())
                 .filter(status -> status != FusionStatus.ACCEPTED);
     }
 

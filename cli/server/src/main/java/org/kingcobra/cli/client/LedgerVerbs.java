@@ -221,8 +221,8 @@ record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optiona
 
     private Plan holds(List<String> words) {
         boolean namesAccount =
-                words.size() == 2 || (words.size() == 1 && !words.get(0).contains("/"));
-        ClientId account = namesAccount ? names.key(words.get(0)) : client.id();
+                words.size() == 2 || (words.size() == 1 && !words.getFirst().contains("/"));
+        ClientId account = namesAccount ? names.key(words.getFirst()) : client.id();
         Optional<EscrowId> after =
                 words.stream().skip(namesAccount ? 1 : 0).findFirst().map(LedgerVerbs::escrow);
         List<EscrowState> page =
@@ -238,7 +238,7 @@ record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optiona
         String end = "holds=" + page.size()
                 + (page.size() < LedgerQueries.PAGE_PAYMENTS
                         ? ""
-                        : " more-after=" + name(page.get(page.size() - 1).id()));
+                        : " more-after=" + name(page.getLast().id()));
         return Plan.answered(Stream.concat(rows, Stream.of(end)).collect(Collectors.joining("\n")));
     }
 
@@ -281,7 +281,7 @@ record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optiona
     }
 
     private Plan balances(List<String> words) {
-        ClientId holder = words.isEmpty() ? client.id() : names.key(words.get(0));
+        ClientId holder = words.isEmpty() ? client.id() : names.key(words.getFirst());
         List<AssetBalance> page =
                 value(client.submit(new AssetsOf(holder, words.stream().skip(1).findFirst())));
         return listed(
@@ -309,8 +309,7 @@ record LedgerVerbs(Client client, AddressBook names, AssetLookup assets, Optiona
         return Plan.answered(text + "assets=" + page.size()
                 + (page.size() < LedgerQueries.PAGE_PAYMENTS
                         ? ""
-                        : " more-after="
-                                + assetOf.apply(page.get(page.size() - 1)).name()));
+                        : " more-after=" + assetOf.apply(page.getLast()).name()));
     }
 
     private Plan supply() {

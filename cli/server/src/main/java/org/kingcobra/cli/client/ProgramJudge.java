@@ -24,7 +24,7 @@ record ProgramJudge(ExternalProgram program) implements Judge {
                 .filter(vote -> Ascii.equalsIgnoreCase(vote.name(), answer))
                 .findFirst()
                 .orElseThrow(() -> new ExternalProgram.ProgramFailedException("expected uphold, reject or abstain from "
-                        + program.command().get(0) + ", got " + SafeText.of(answer)));
+                        + program.command().getFirst() + ", got " + SafeText.of(answer)));
     }
 
     private static String json(Matter matter) {

@@ -127,7 +127,7 @@ final class TextClient {
                 return new TextReply(Kind.INVALID, "this gateway allows only " + Verb.words(allowed));
             } else if (isForOthers
                     && (verb == Verb.CALL || verb == Verb.QUERY)
-                    && mayManageKeys(command.arguments().get(0))) {
+                    && mayManageKeys(command.arguments().getFirst())) {
                 return new TextReply(Kind.INVALID, "a gateway does not sign this request: send it with your own key");
             } else if (isForOthers && (verb == Verb.CALL || verb.isQuery()) && HttpApi.signsAsAuthority(client)) {
                 return new TextReply(

@@ -79,7 +79,7 @@ final class TypedVerbs {
     }
 
     private Interpreter.Plan call(ApiSchema schema, List<String> words, boolean allowsCommands) {
-        String name = words.get(0);
+        String name = words.getFirst();
         Entry entry = find(schema, name, /* isEvent= */ false);
         checkArgument(
                 allowsCommands || entry.kind() == Kind.QUERY,
@@ -127,11 +127,11 @@ final class TypedVerbs {
     String describe(List<String> words) {
         ApiSchema schema = ask();
         List<Entry> entries = schema.entries().stream()
-                .filter(entry -> words.isEmpty() || entry.name().equals(words.get(0)))
+                .filter(entry -> words.isEmpty() || entry.name().equals(words.getFirst()))
                 .sorted(Comparator.comparing(Entry::service).thenComparing(Entry::kind))
                 .toList();
         if (!words.isEmpty() && entries.isEmpty()) {
-            throw unknown("request or event", words.get(0), schema.entries());
+            throw unknown("request or event", words.getFirst(), schema.entries());
         }
         Set<String> lines = new LinkedHashSet<>();
         List<Integer> types = new ArrayList<>();
@@ -169,8 +169,8 @@ final class TypedVerbs {
                 members.map(field -> SafeText.json(field.name()) + ": " + nameOf(schema, field))
                         .collect(Collectors.joining(", ", "{", "}"));
             case BOX ->
-                type.members().get(0).label() == Label.ONE
-                        ? layout(schema, type.members().get(0).type())
+                type.members().getFirst().label() == Label.ONE
+                        ? layout(schema, type.members().getFirst().type())
                         : nameOf(schema, index);
             default -> nameOf(schema, index);
         };
@@ -189,7 +189,7 @@ final class TypedVerbs {
     private static String nameOf(ApiSchema schema, int index) {
         DataType type = schema.type(index);
         return switch (type.form()) {
-            case BOX -> nameOf(schema, type.members().get(0));
+            case BOX -> nameOf(schema, type.members().getFirst());
             case DURATION, INSTANT -> Ascii.toLowerCase(type.form().name());
             default -> type.name();
         };

@@ -85,7 +85,7 @@ final class ConsoleServer implements AutoCloseable {
     private FullHttpResponse respond(HttpRequest request) {
         HttpHeaders headers = request.headers();
         List<String> hosts = headers.getAll("Host");
-        if (hosts.size() != 1 || !OWN_HOST.matcher(hosts.get(0)).matches()) {
+        if (hosts.size() != 1 || !OWN_HOST.matcher(hosts.getFirst()).matches()) {
             return text(HttpResponseStatus.FORBIDDEN, "the host is neither localhost nor 127.0.0.1: open " + url());
         } else if (!List.of(HttpMethod.GET, HttpMethod.HEAD).contains(request.method())) {
             return text(HttpResponseStatus.METHOD_NOT_ALLOWED, "the console is read-only: use GET or HEAD");
@@ -100,7 +100,7 @@ final class ConsoleServer implements AutoCloseable {
         }
         Map<String, String> parameters;
         try {
-            parameters = Maps.transformValues(address.parameters(), values -> values.get(0));
+            parameters = Maps.transformValues(address.parameters(), values -> values.getFirst());
         } catch (IllegalArgumentException e) {
             return text(HttpResponseStatus.BAD_REQUEST, "the address has a malformed % escape: open " + url());
         }

@@ -87,8 +87,8 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
                 : Multimaps.asMap(Multimaps.index(allIn(batch), OrderedRequest::type)).values().stream()
                         .sorted(Comparator.comparingInt(List::size))
                         .limit(SUMMARIZED_MAX)
-                        .map(same -> word(same.get(0).type()) + " by "
-                                + same.get(0).shortCaller()
+                        .map(same -> word(same.getFirst().type()) + " by "
+                                + same.getFirst().shortCaller()
                                 + (same.size() > 1 ? " and " + (same.size() - 1) + " more" : ""))
                         .collect(Collectors.joining(", "));
     }

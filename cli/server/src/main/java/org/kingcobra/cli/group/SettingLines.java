@@ -101,7 +101,7 @@ record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> init
     ByteString request(String assignment) {
         List<String> parts = Splitter.on('=').limit(2).splitToList(assignment);
         checkArgument(parts.size() == 2, "expected NAME=VALUE, got %s", assignment);
-        String name = parts.get(0);
+        String name = parts.getFirst();
         if (isSwitch(assignment)) {
             checkArgument(
                     settings.stream()

@@ -189,20 +189,22 @@ public final class CallDecoder {
     }
 
     ShownRun show(long batch, ServiceEffect.Run run, Requester owner) {
-        if (run.work() instanceof DueWork.Timer timer) {
-            String record = find(run.service(), Declaration.Kind.TIMER, timer.name())
-                    .map(json -> json.ofBytes(timer.body()))
-                    .orElseGet(() -> bytes(timer.body()));
-            return new ShownRun(batch, run, owner, "timer", timer.name(), record);
-        } else if (run.work() instanceof DueWork.Expiry expiry) {
-            String key = find(run.service(), Declaration.Kind.MAP, expiry.map())
-                    .map(json -> json.ofValue(expiry.key()))
-                    .orElse(NULL);
-            return new ShownRun(batch, run, owner, "expiry", expiry.map(), key);
-        } else if (run.work() instanceof DueWork.Migration migration) {
-            return new ShownRun(batch, run, owner, "migration", migration.map(), NULL);
-        }
-        return new ShownRun(batch, run, owner, "clock", "onTime", NULL);
+        return switch (run.work()) {
+            case DueWork.Timer(String name, ByteString body) -> {
+                String record = find(run.service(), Declaration.Kind.TIMER, name)
+                        .map(json -> json.ofBytes(body))
+                        .orElseGet(() -> bytes(body));
+                yield new ShownRun(batch, run, owner, "timer", name, record);
+            }
+            case DueWork.Expiry(String map, Object key) -> {
+                String shownKey = find(run.service(), Declaration.Kind.MAP, map)
+                        .map(json -> json.ofValue(key))
+                        .orElse(NULL);
+                yield new ShownRun(batch, run, owner, "expiry", map, shownKey);
+            }
+            case DueWork.Migration(String map) -> new ShownRun(batch, run, owner, "migration", map, NULL);
+            case DueWork.Clock _ -> new ShownRun(batch, run, owner, "clock", "onTime", NULL);
+        };
     }
 
     private Optional<DeclaredJson> find(String service, Declaration.Kind kind, String name) {
@@ -213,17 +215,19 @@ public final class CallDecoder {
     List<ShownEffect> show(List<ServiceEffect> effects) {
         List<ShownEffect> shown = new ArrayList<>();
         for (ServiceEffect effect : effects) {
-            if (effect instanceof ServiceEffect.Event event) {
-                shown.add(show(event));
-            } else if (effect instanceof ServiceEffect.Call call) {
-                NamedRequest named =
-                        NamedRequest.decode(call.payload()).orElseGet(() -> new NamedRequest("", call.payload()));
-                Typed typed = typed(nestedSchema, nestedRequests, named, call.reply());
-                if (typed.entry
-                        .filter(known -> known.kind() == ApiSchema.Kind.QUERY)
-                        .isEmpty()) {
-                    shown.add(new ShownCall(call, named.name(), typed.request, typed.answer, show(call.effects())));
+            switch (effect) {
+                case ServiceEffect.Event event -> shown.add(show(event));
+                case ServiceEffect.Call call -> {
+                    NamedRequest named =
+                            NamedRequest.decode(call.payload()).orElseGet(() -> new NamedRequest("", call.payload()));
+                    Typed typed = typed(nestedSchema, nestedRequests, named, call.reply());
+                    if (typed.entry
+                            .filter(known -> known.kind() == ApiSchema.Kind.QUERY)
+                            .isEmpty()) {
+                        shown.add(new ShownCall(call, named.name(), typed.request, typed.answer, show(call.effects())));
+                    }
                 }
+                case ServiceEffect.Run _ -> {} // A run gets an entry of its own.
             }
         }
         return shown;

@@ -29,7 +29,7 @@ public final class DeclaredJson {
     /** The key and the value of a map's entry, or the value of a cell. */
     public List<String> of(StateEntry entry) {
         String first = ofValue(entry.key().orElse(entry.value()));
-        Optional<Integer> values = schema.entries().get(0).answer();
+        Optional<Integer> values = schema.entries().getFirst().answer();
         return values.isEmpty()
                 ? List.of(first)
                 : List.of(first, json(values.get(), encoded(declaration.result().orElseThrow(), entry.value())));
@@ -42,7 +42,7 @@ public final class DeclaredJson {
 
     /** A timer's record. */
     String ofBytes(ByteString bytes) {
-        return json(schema.entries().get(0).type(), bytes);
+        return json(schema.entries().getFirst().type(), bytes);
     }
 
     private String json(int type, ByteString bytes) {

@@ -45,12 +45,13 @@ final class Listing {
         state = Optional.of(groupState);
         Operation operation = new Operation(new ArrayList<>(), new ArrayList<>());
         for (ServiceEffect effect : effects) {
-            if (effect instanceof ServiceEffect.Run run) {
-                Requester owner = Requester.of(
-                        run.client(), groupState.requester(run.client()).party());
-                operation.runs.add(new OwnedRun(run, owner));
-            } else {
-                operation.effects.add(effect);
+            switch (effect) {
+                case ServiceEffect.Run run -> {
+                    Requester owner = Requester.of(
+                            run.client(), groupState.requester(run.client()).party());
+                    operation.runs.add(new OwnedRun(run, owner));
+                }
+                case ServiceEffect.Event _, ServiceEffect.Call _ -> operation.effects.add(effect);
             }
         }
         operations.add(operation);
@@ -111,17 +112,19 @@ final class Listing {
 
     /** The clients in the subjects of an effect's events. A call without events, such as a hold, concerns those in its request. */
     private Stream<String> clientsOf(ServiceEffect effect) {
-        if (effect instanceof ServiceEffect.Event event) {
-            return clientsIn(CallDecoder.subjectOf(event));
-        }
-        if (effect instanceof ServiceEffect.Call call && call.reply().isDone()) {
-            List<String> inner =
-                    call.effects().stream().flatMap(this::clientsOf).toList();
-            return inner.isEmpty()
-                    ? decoder.show(List.of(effect)).stream().flatMap(shown -> clientsIn(JsonOutput.of(shown.json())))
-                    : inner.stream();
-        }
-        return Stream.empty();
+        return switch (effect) {
+            case ServiceEffect.Event event -> clientsIn(CallDecoder.subjectOf(event));
+            case ServiceEffect.Call call
+            when call.reply().isDone() -> {
+                List<String> inner =
+                        call.effects().stream().flatMap(this::clientsOf).toList();
+                yield inner.isEmpty()
+                        ? decoder.show(List.of(effect)).stream()
+                                .flatMap(shown -> clientsIn(JsonOutput.of(shown.json())))
+                        : inner.stream();
+            }
+            case ServiceEffect.Call _, ServiceEffect.Run _ -> Stream.empty();
+        };
     }
 
     private static Stream<String> clientsIn(String text) {

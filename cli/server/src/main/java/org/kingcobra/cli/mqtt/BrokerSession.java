@@ -106,7 +106,7 @@ final class BrokerSession {
             }
         }
         if (!failures.isEmpty()) {
-            throw failures.get(0);
+            throw failures.getFirst();
         }
     }
 

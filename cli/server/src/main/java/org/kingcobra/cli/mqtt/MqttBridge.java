@@ -108,7 +108,7 @@ public final class MqttBridge implements AutoCloseable {
     }
 
     private void startPublishing() {
-        String topics = channels.size() == 1 ? channels.get(0).routes().output("#") : "kingcobra/#";
+        String topics = channels.size() == 1 ? channels.getFirst().routes().output("#") : "kingcobra/#";
         repeat("write and read " + topics, RETRY_PERIOD, this::connectPublisher);
         for (ChannelBridge channel : channels) {
             String name = channel.routes().channel();

@@ -43,7 +43,7 @@ final class ExportColumns {
     }
 
     private static boolean has(TableRow row, List<Integer> columns) {
-        return !columns.isEmpty() && !row.cell(columns.get(0)).isEmpty();
+        return !columns.isEmpty() && !row.cell(columns.getFirst()).isEmpty();
     }
 
     boolean hasHops() {

@@ -300,6 +300,6 @@ public final class FlowCommand extends Subcommand {
                 SafeText.of(name),
                 matches.size(),
                 HtmlReport.cell(matches.isEmpty() ? graph.parties() : matches));
-        return matches.get(0);
+        return matches.getFirst();
     }
 }

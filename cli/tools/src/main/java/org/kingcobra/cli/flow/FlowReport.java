@@ -126,7 +126,7 @@ final class FlowReport {
                                 graph.outflow(party),
                                 graph.storage(party),
                                 requireNonNull(cores.numbers().get(party)))));
-        Map<String, List<String>> cycles = Maps.uniqueIndex(components.cycles(graph), cycle -> cycle.get(0));
+        Map<String, List<String>> cycles = Maps.uniqueIndex(components.cycles(graph), cycle -> cycle.getFirst());
         add(
                 "Components",
                 "Within a strong component, money gets from each party to each other.",
@@ -139,7 +139,8 @@ final class FlowReport {
                 components.strong().stream()
                         .filter(members -> members.size() > 1)
                         .sorted(Comparator.comparingInt(members -> -members.size()))
-                        .map(members -> List.of(members.size(), members, requireNonNull(cycles.get(members.get(0))))));
+                        .map(members ->
+                                List.of(members.size(), members, requireNonNull(cycles.get(members.getFirst())))));
         List<String> inner = cores.core(cores.degeneracy());
         List<String> directed =
                 HubAnalysis.directed(graph, payersMin, payeesMin).parties();

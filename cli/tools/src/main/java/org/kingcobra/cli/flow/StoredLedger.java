@@ -195,7 +195,9 @@ final class StoredLedger {
                         consumer);
             } finally {
                 // The services have not reproduced the batch of these hops, so a state must supply them.
-                last = unverified.isEmpty() ? last : unverified.get(0).payment().number() - 1;
+                last = unverified.isEmpty()
+                        ? last
+                        : unverified.getFirst().payment().number() - 1;
                 unverified.clear();
             }
         }

@@ -151,8 +151,8 @@ final class GroupFusion {
             answer.round().ifPresent(closed -> results.put(closed.round(), closed));
         }
         if (!results.keySet().containsAll(numbers)) {
-            throw new GroupStartException(
-                    "the group did not close every round from " + rounds.get(0).label() + " on");
+            throw new GroupStartException("the group did not close every round from "
+                    + rounds.getFirst().label() + " on");
         }
         return results.values().iterator();
     }

@@ -272,11 +272,11 @@ final class ReadingsFile {
 
         /** The one reading of the line. */
         private Optional<Ends> ends() {
-            if (measured.isEmpty() || measured.get(0).isEmpty()) {
+            if (measured.isEmpty() || measured.getFirst().isEmpty()) {
                 return Optional.empty();
             }
-            BigDecimal lo = measured.get(0).get();
-            Optional<BigDecimal> hi = measured.get(measured.size() - 1);
+            BigDecimal lo = measured.getFirst().get();
+            Optional<BigDecimal> hi = measured.getLast();
             return hi.filter(end -> end.compareTo(lo) >= 0).map(end -> widened(lo, end));
         }
 

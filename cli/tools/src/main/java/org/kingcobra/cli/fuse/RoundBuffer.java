@@ -125,7 +125,7 @@ final class RoundBuffer {
             isClear &= counting.size() < 2;
             all.add(counting);
             if (counting.size() == 1) {
-                single.add(counting.get(0));
+                single.add(counting.getFirst());
             }
         }
         Set<Integer> repeats = Set.copyOf(Sets.difference(held.keySet(), given.keySet()));

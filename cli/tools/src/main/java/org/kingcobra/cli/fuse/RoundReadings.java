@@ -52,7 +52,7 @@ record RoundReadings(
 
     /** The reading at one of the {@link #reporting} positions. */
     Interval reading(int position) {
-        return given.get(position).get(0);
+        return given.get(position).getFirst();
     }
 
     List<SensorReport> reports() {
@@ -62,7 +62,7 @@ record RoundReadings(
     private static SensorReport report(List<Interval> given) {
         return switch (given.size()) {
             case 0 -> SensorReport.missing();
-            case 1 -> new SensorReport.Reading(given.get(0));
+            case 1 -> new SensorReport.Reading(given.getFirst());
             default -> SensorReport.equivocator();
         };
     }

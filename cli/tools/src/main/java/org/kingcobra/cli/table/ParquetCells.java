@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.parquet.column.ColumnReader;
-import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.DateLogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.DecimalLogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.EnumLogicalTypeAnnotation;
@@ -53,35 +52,29 @@ final class ParquetCells {
             return Optional.empty();
         }
         PrimitiveTypeName physical = type.asPrimitiveType().getPrimitiveTypeName();
-        LogicalTypeAnnotation logical = type.getLogicalTypeAnnotation();
-        if (logical == null || logical instanceof UnknownLogicalTypeAnnotation) {
-            return Optional.of(value -> plain(value, physical));
-        }
-        if (logical instanceof StringLogicalTypeAnnotation
-                || logical instanceof EnumLogicalTypeAnnotation
-                || logical instanceof JsonLogicalTypeAnnotation) {
-            return Optional.of(value -> value.getBinary().toStringUsingUTF8().strip());
-        }
-        if (logical instanceof IntLogicalTypeAnnotation integer) {
-            return Optional.of(value -> integer.isSigned() ? plain(value, physical) : unsigned(value, physical));
-        }
-        if (logical instanceof DecimalLogicalTypeAnnotation decimal) {
-            return Optional.of(value -> new BigDecimal(whole(value, physical), decimal.getScale()).toPlainString());
-        }
-        if (logical instanceof DateLogicalTypeAnnotation) {
-            return Optional.of(value -> LocalDate.ofEpochDay(value.getInteger()).toString());
-        }
-        if (logical instanceof TimestampLogicalTypeAnnotation time) {
-            return Optional.of(value -> TIMESTAMP.format(Instant.EPOCH.plus(
-                            value.getLong(), ChronoUnit.valueOf(time.getUnit().name())))
-                    + (time.isAdjustedToUTC() ? UTC : ""));
-        }
-        if (logical instanceof TimeLogicalTypeAnnotation time) {
-            return Optional.of(value -> DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(
-                    whole(value, physical).longValue(),
-                    ChronoUnit.valueOf(time.getUnit().name()))));
-        }
-        return logical instanceof UUIDLogicalTypeAnnotation ? Optional.of(ParquetCells::uuid) : Optional.empty();
+        return switch (type.getLogicalTypeAnnotation()) {
+            case null -> Optional.of(value -> plain(value, physical));
+            case UnknownLogicalTypeAnnotation _ -> Optional.of(value -> plain(value, physical));
+            case StringLogicalTypeAnnotation _, EnumLogicalTypeAnnotation _, JsonLogicalTypeAnnotation _ ->
+                Optional.of(value -> value.getBinary().toStringUsingUTF8().strip());
+            case IntLogicalTypeAnnotation integer ->
+                Optional.of(value -> integer.isSigned() ? plain(value, physical) : unsigned(value, physical));
+            case DecimalLogicalTypeAnnotation decimal ->
+                Optional.of(value -> new BigDecimal(whole(value, physical), decimal.getScale()).toPlainString());
+            case DateLogicalTypeAnnotation _ ->
+                Optional.of(value -> LocalDate.ofEpochDay(value.getInteger()).toString());
+            case TimestampLogicalTypeAnnotation time ->
+                Optional.of(value -> TIMESTAMP.format(Instant.EPOCH.plus(
+                                value.getLong(),
+                                ChronoUnit.valueOf(time.getUnit().name())))
+                        + (time.isAdjustedToUTC() ? UTC : ""));
+            case TimeLogicalTypeAnnotation time ->
+                Optional.of(value -> DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(
+                        whole(value, physical).longValue(),
+                        ChronoUnit.valueOf(time.getUnit().name()))));
+            case UUIDLogicalTypeAnnotation _ -> Optional.of(ParquetCells::uuid);
+            default -> Optional.empty();
+        };
     }
 
     private static String plain(ColumnReader value, PrimitiveTypeName physical) {

@@ -38,14 +38,14 @@ final class ParquetTable implements TableFormat {
 
     ParquetTable(List<Path> parts) throws IOException {
         this.parts = parts;
-        try (ParquetFileReader first = open(parts.get(0))) {
+        try (ParquetFileReader first = open(parts.getFirst())) {
             schema = first.getFileMetaData().getSchema();
         }
         for (Path part : parts) {
             try (ParquetFileReader reader = open(part)) {
                 if (!reader.getFileMetaData().getSchema().getFields().equals(schema.getFields())) {
                     throw new IOException(part.getFileName() + " has other columns than "
-                            + parts.get(0).getFileName() + "; specify one file");
+                            + parts.getFirst().getFileName() + "; specify one file");
                 }
                 rows += reader.getRecordCount();
             }

@@ -168,18 +168,18 @@ final class HistoryTables implements HistoryCommand.Tables {
                         Splitter.on('/').limit(2).splitToList(leaf.topic().get());
                 Optional<String> subject = topic.stream().skip(1).findFirst();
                 ByteString payload = payloadOf(leaf);
-                Optional<ApiSchema.Entry> entry = Optional.ofNullable(eventTypes.get(topic.get(0)));
+                Optional<ApiSchema.Entry> entry = Optional.ofNullable(eventTypes.get(topic.getFirst()));
                 Optional<String> json = entry.flatMap(known -> JsonDecoder.decoded(schema, payload, _ -> known.type()));
                 events.write(row(
                         batch.sequence(),
                         ordinal,
                         agreedTimeMicros,
                         subject,
-                        topic.get(0),
+                        topic.getFirst(),
                         json.orElseGet(() -> CallDecoder.bytes(payload))));
                 if (json.isPresent()) {
                     table(
-                                    "event." + topic.get(0),
+                                    "event." + topic.getFirst(),
                                     EVENT + texts("subject"),
                                     schema,
                                     entry.orElseThrow(),
@@ -232,7 +232,7 @@ final class HistoryTables implements HistoryCommand.Tables {
                 (isMap ? "map." : "cell.") + service + "." + collection.name(),
                 column(NUMBER, "batch"),
                 json.schema(),
-                json.schema().entries().get(0),
+                json.schema().entries().getFirst(),
                 isMap ? List.of("key", "value") : List.of("value"));
         return entry -> table.write(row(batch), json.of(entry));
     }
