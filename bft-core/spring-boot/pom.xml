@@ -16,7 +16,6 @@
     <properties>
         <module.name>org.kingcobra.spring</module.name>
         <spring-boot-4.version>4.0.0</spring-boot-4.version>
-        <jackson-3.version>3.0.2</jackson-3.version>
     </properties>
 
     <dependencyManagement>
@@ -83,7 +82,6 @@
             <!-- the JSON library of Spring Boot 4 -->
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
-            <version>${jackson-3.version}</version>
             <scope>provided</scope>
         </dependency>
         <dependency>

@@ -1,17 +1,6 @@
 package org.kingcobra.cli;
 
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.jr.ob.JSON;
-import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
-import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
-import com.fasterxml.jackson.jr.ob.api.ReaderWriterProvider;
-import com.fasterxml.jackson.jr.ob.api.ValueWriter;
-import com.fasterxml.jackson.jr.ob.impl.JSONWriter;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
@@ -28,6 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.http.internal.JsonFactories;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.jr.ob.JSON;
+import tools.jackson.jr.ob.JacksonJrExtension;
+import tools.jackson.jr.ob.api.ExtensionContext;
+import tools.jackson.jr.ob.api.ReaderWriterProvider;
+import tools.jackson.jr.ob.api.ValueWriter;
+import tools.jackson.jr.ob.impl.JSONWriter;
 
 /**
  * Writes records, maps and lists as JSON in ASCII, so that untrusted text cannot act on a terminal.
@@ -53,7 +51,7 @@ public final class JsonOutput {
             new Form<>(Path.class, Path::toString),
             new Form<>(Record.class, JsonOutput::components));
 
-    private static final JSON WRITER = JSON.builder(new JsonFactoryBuilder()
+    private static final JSON WRITER = JSON.builder(JsonFactories.builder()
                     .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
                     .build())
             .register(new JacksonJrExtension() {
@@ -68,11 +66,7 @@ public final class JsonOutput {
 
     /** The JSON on one line, without a line feed. */
     public static String of(Object value) {
-        try {
-            return WRITER.asString(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return WRITER.asString(value);
     }
 
     /** One row of a table as an object. */
@@ -84,7 +78,7 @@ public final class JsonOutput {
         return object;
     }
 
-    /** Jackson jr 2.22.4 takes a record's accessors for getters, and would write {@code isFinal} as {@code final}. */
+    /** Jackson jr takes a record's accessors for getters, and would write {@code isFinal} as {@code final}. */
     private static Map<String, @Nullable Object> components(Record value) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (RecordComponent component : value.getClass().getRecordComponents()) {
@@ -112,7 +106,7 @@ public final class JsonOutput {
     /** Writes a simpler value in the place of each value of one type. */
     private record Form<T>(Class<T> valueType, Function<T, @Nullable Object> simpler) implements ValueWriter {
         @Override
-        public void writeValue(JSONWriter context, JsonGenerator json, Object value) throws IOException {
+        public void writeValue(JSONWriter context, JsonGenerator json, Object value) {
             Object written = simpler.apply(valueType.cast(value));
             if (written instanceof Raw raw) {
                 json.writeRawValue(raw.json());

@@ -38,20 +38,20 @@ class ServiceClassLoaderTest {
 
     @Test
     void aServiceGetsItsOwnVersionOfALibraryUnlessTheApiSharesIt() throws Exception {
-        compile("com.fasterxml.jackson.core", "JsonFactory", "public static int ADDED_LATER = 7;");
+        compile("tools.jackson.core", "TokenStreamFactory", "public static int ADDED_LATER = 7;");
         compile("com.google.protobuf", "ByteString", "");
         ClassLoader loader = loader();
 
         assertEquals(
                 7,
-                loader.loadClass("com.fasterxml.jackson.core.JsonFactory")
+                loader.loadClass("tools.jackson.core.TokenStreamFactory")
                         .getField("ADDED_LATER")
                         .get(null));
         assertEquals(
                 "file",
-                requireNonNull(loader.getResource("com/fasterxml/jackson/core/JsonFactory.class"))
+                requireNonNull(loader.getResource("tools/jackson/core/TokenStreamFactory.class"))
                         .getProtocol());
-        assertFalse(loader.getResources("META-INF/services/com.fasterxml.jackson.core.JsonFactory")
+        assertFalse(loader.getResources("META-INF/services/tools.jackson.core.TokenStreamFactory")
                 .hasMoreElements());
         assertSame(ByteString.class, loader.loadClass(ByteString.class.getName()));
     }

@@ -3,14 +3,15 @@ package org.kingcobra.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Replicas;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 class VersionCommandTest {
     @Test
@@ -38,9 +39,9 @@ class VersionCommandTest {
 
     private static List<String> fields(String object) throws IOException {
         List<String> fields = new ArrayList<>();
-        try (JsonParser parser = new JsonFactory().createParser(object)) {
+        try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), object)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.FIELD_NAME) {
+                if (token == JsonToken.PROPERTY_NAME) {
                     fields.add(parser.currentName());
                 }
             }

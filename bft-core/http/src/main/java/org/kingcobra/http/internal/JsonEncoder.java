@@ -3,10 +3,6 @@ package org.kingcobra.http.internal;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.base.Ascii;
 import com.google.common.base.Utf8;
 import com.google.common.collect.ImmutableMap;
@@ -46,10 +42,15 @@ import org.kingcobra.bft.schema.ApiSchema.Form;
 import org.kingcobra.bft.schema.ApiSchema.Label;
 import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.RecordCodec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/reference/client-commands.md describes the JSON. */
 public final class JsonEncoder {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = JsonFactories.builder().build();
     private static final Pattern SHORT_DURATION = Pattern.compile("(-?\\d{1,19}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
     private static final Pattern WEEKS = Pattern.compile("(-?)P(\\d{1,18})W");
     private static final Duration WEEK = Duration.ofDays(7);
@@ -127,12 +128,12 @@ public final class JsonEncoder {
      */
     public ByteString encode(int type, String path, String json) {
         oldestOmitted = null;
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
             checkArgument(parser.nextToken() != null, "expected JSON after %s", path);
             Node node = parse(parser);
             checkArgument(parser.nextToken() == null, "expected one JSON value after %s", path);
             return message(schema.type(type), path, node);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             String advice = json.contains("\"")
                     ? ""
                     : ", with names in double quotes (a shell keeps them within single quotes)";
@@ -143,11 +144,11 @@ public final class JsonEncoder {
         }
     }
 
-    private static Node parse(JsonParser parser) throws IOException {
+    private static Node parse(JsonParser parser) {
         JsonToken token = parser.currentToken();
         Node node = new Node(
                 token,
-                parser.getText(),
+                parser.getString(),
                 token == JsonToken.START_OBJECT ? new LinkedHashMap<>() : Map.of(),
                 token == JsonToken.START_ARRAY ? new ArrayList<>() : List.of());
         while (node.token.isStructStart() && !parser.nextToken().isStructEnd()) {

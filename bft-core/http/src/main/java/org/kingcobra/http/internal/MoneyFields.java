@@ -3,12 +3,10 @@ package org.kingcobra.http.internal;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +20,8 @@ import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
 import org.kingcobra.bft.schema.ApiSchema.Kind;
+import tools.jackson.core.JacksonException;
+import tools.jackson.jr.ob.JSON;
 
 /**
  * Adds the fields {@code asset} and {@code display} to the JSON answer of a command that moves money.
@@ -31,6 +31,8 @@ import org.kingcobra.bft.schema.ApiSchema.Kind;
  * It is safe to call from any thread.
  */
 public final class MoneyFields {
+    private static final JSON READER =
+            JSON.builder(JsonFactories.builder().build()).build();
     private static final List<String> NAMES = List.of("asset", "display");
 
     private static final String PAYMENT = "mac.Payment";
@@ -169,8 +171,8 @@ public final class MoneyFields {
 
     private static Map<?, ?> parse(String object) {
         try {
-            return JSON.std.mapFrom(object);
-        } catch (IOException e) {
+            return READER.mapFrom(object);
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("expected a JSON object", e);
         }
     }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterators;
@@ -50,6 +48,8 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.http.HttpGateway;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The HTTP gateway on real sockets, before an embedded group. */
 @Timeout(300)
@@ -171,7 +171,7 @@ class HttpGatewayIT {
         }
         assertEquals(Optional.of(HttpProblem.MEDIA_TYPE), response.headers().firstValue("Content-Type"));
         return response.statusCode() + " "
-                + JSON.readTree(response.body()).get("reason").asText();
+                + JSON.readTree(response.body()).get("reason").asString();
     }
 
     private Socket send(String text) throws IOException {
@@ -304,13 +304,13 @@ class HttpGatewayIT {
         sell("a,b,c");
         assertEquals("event: problem", sold.next());
         JsonNode problem = JSON.readTree(sold.next().substring("data: ".length()));
-        assertEquals("BEYOND_RETENTION", problem.get("reason").asText());
+        assertEquals("BEYOND_RETENTION", problem.get("reason").asString());
         assertFalse(sold.hasNext());
 
         assertEquals("410 BEYOND_RETENTION", outcome(get("/till/events/Sold").header("Last-Event-ID", ids.get(0))));
         assertEquals(
                 "id: 3 | data: {'sku':'b'}",
-                read(open(get("/till/events/Sold?after=" + problem.get("oldest").asText())), 2));
+                read(open(get("/till/events/Sold?after=" + problem.get("oldest").asString())), 2));
         assertEquals("410 OTHER_HISTORY", outcome(get("/till/events/Sold?after=4-0000000000000000")));
         assertEquals("400 INVALID_REQUEST", outcome(get("/till/events/Sold").header("Last-Event-ID", "4")));
         assertEquals("400 INVALID_REQUEST", outcome(get("/till/events")));
@@ -513,8 +513,8 @@ class HttpGatewayIT {
                 .body());
         assertEquals(
                 List.of("/shelf/Add", "/shelf/CountOf", "/shelf/events", "/shelf/events/Added"),
-                ImmutableList.copyOf(api.get("paths").fieldNames()));
-        api.findValuesAsText("$ref")
+                ImmutableList.copyOf(api.get("paths").propertyNames()));
+        api.findValuesAsString("$ref")
                 .forEach(reference -> assertTrue(api.at(reference.substring(1)).isObject(), reference));
         assertEquals(
                 "[\"sku\",\"amount\"]",

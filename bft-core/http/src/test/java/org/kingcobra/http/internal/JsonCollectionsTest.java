@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.request.UntypedClient.untyped;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.List;
@@ -26,6 +25,7 @@ import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
+import tools.jackson.databind.ObjectMapper;
 
 class JsonCollectionsTest {
     record Rooms(SortedSet<Integer> free, SortedMap<Integer, Boolean> floors) {}
@@ -124,7 +124,7 @@ class JsonCollectionsTest {
         var description = new ObjectMapper().readTree(OpenApi.of(schema));
         assertEquals(
                 "array",
-                description.at("/components/schemas/Rooms/properties/free/type").asText());
+                description.at("/components/schemas/Rooms/properties/free/type").asString());
         assertEquals(List.of(), description.findValues("uniqueItems"));
     }
 }

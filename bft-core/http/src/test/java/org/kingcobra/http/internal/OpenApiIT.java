@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UInt64Value;
 import com.networknt.schema.InputFormat;
@@ -50,6 +47,9 @@ import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.http.HttpGateway;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Real requests and answers of a gateway, judged by its {@code /openapi.json} with another party's validator. */
 @Timeout(300)
@@ -172,7 +172,7 @@ class OpenApiIT {
     void aGeneratedClientMustSendTheTokenAndAnIdempotencyKey() {
         JsonNode header = api.at("/paths/~1shop~1Pay/post/parameters/0");
 
-        assertEquals("Idempotency-Key", header.path("name").asText());
+        assertEquals("Idempotency-Key", header.path("name").asString());
         assertTrue(header.path("required").asBoolean());
         assertEquals("[{\"token\":[]}]", api.path("security").toString());
     }
@@ -183,7 +183,7 @@ class OpenApiIT {
     }
 
     private static List<?> violations(String pointer, String json) throws IOException {
-        ObjectNode schema = api.at(pointer).deepCopy();
+        ObjectNode schema = (ObjectNode) api.at(pointer).deepCopy();
         schema.set("components", api.get("components"));
         return VALIDATORS.getSchema(schema.toString()).validate(json, InputFormat.JSON);
     }

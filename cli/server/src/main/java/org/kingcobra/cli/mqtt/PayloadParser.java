@@ -2,18 +2,11 @@ package org.kingcobra.cli.mqtt;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
@@ -34,6 +27,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.fusion.service.SensorValue;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /** Reads the values in a device's message: a plain number, a field of JSON, or a SenML pack in JSON (RFC 8428). */
 record PayloadParser(String sensor, Route route, Instant arrival) {
@@ -123,10 +122,8 @@ record PayloadParser(String sensor, Route route, Instant arrival) {
                     pointer,
                     Maps.filterValues(scalars, each -> NUMBER.matcher(each).matches())
                             .keySet());
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("expected JSON: " + e.getOriginalMessage(), e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException(
                     "expected a time in seconds since 1970, or in ISO 8601 with an offset: end the route with #FIELD#TIME#ms"
@@ -157,19 +154,19 @@ record PayloadParser(String sensor, Route route, Instant arrival) {
     }
 
     /** The scalars of a document as text, by their JSON Pointers (RFC 6901), in their order. */
-    private static Map<String, String> scalars(String text) throws IOException {
+    private static Map<String, String> scalars(String text) {
         Map<String, String> scalars = new LinkedHashMap<>();
-        try (JsonParser json = JSON.createParser(text)) {
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
             do {
                 if (json.nextToken().isScalarValue()) {
-                    String pointer = json.getParsingContext().pathAsPointer().toString();
+                    String pointer = json.streamReadContext().pathAsPointer().toString();
                     checkArgument(
                             pointer.length() <= POINTER_LENGTH_MAX,
                             "expected paths of at most %s characters",
                             POINTER_LENGTH_MAX);
-                    scalars.put(pointer, json.getText());
+                    scalars.put(pointer, json.getString());
                 }
-            } while (!json.getParsingContext().inRoot());
+            } while (!json.streamReadContext().inRoot());
             checkArgument(json.nextToken() == null, "expected nothing after the JSON value");
         }
         return scalars;

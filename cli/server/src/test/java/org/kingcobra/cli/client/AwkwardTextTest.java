@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
@@ -48,6 +47,7 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.server.KingCobra;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import tools.jackson.jr.ob.JSON;
 
 /** Any text comes back as it was sent, or is refused without a payment. */
 class AwkwardTextTest {

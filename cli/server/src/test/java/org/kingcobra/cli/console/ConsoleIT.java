@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
@@ -82,6 +81,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@code kingcobra console} on four replicas with real sockets, one of them tampered with, and in a real browser. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -443,7 +443,7 @@ class ConsoleIT {
         CommandRun status = CommandRun.of(
                 "status", "--json", "--timeout-ms=60000", "--config=" + folder.resolve(GroupConfig.FILE_NAME));
         List<String> kinds =
-                new ObjectMapper().readTree(status.out()).path("findings").findValuesAsText("kind");
+                new ObjectMapper().readTree(status.out()).path("findings").findValuesAsString("kind");
         assertTrue(kinds.containsAll(List.of("convicted_voter", "suspended_key", "stale_channel")), status::toString);
         // A busy machine can make a replica lag for a moment.
         kinds.stream()

@@ -3,7 +3,6 @@ package org.kingcobra.cli.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import com.google.common.reflect.Reflection;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -52,6 +51,7 @@ import org.kingcobra.cli.StandardGroup;
 import org.kingcobra.console.Finding;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
+import tools.jackson.databind.ObjectMapper;
 
 /** Client, gateway and monitor on four replicas with TLS and files. */
 @Timeout(300)
@@ -203,7 +203,7 @@ class RunningGroupIT {
                 Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
         queries.addAll(new ObjectMapper()
                 .readTree(DOCS.resolve("deploy/dashboard.json").toFile())
-                .findValuesAsText("expr"));
+                .findValuesAsString("expr"));
         queries.removeIf(query -> query.matches(
                 "(?s).*(kingcobra_gateway|kingcobra_client|kube_cronjob)_.*")); // No replica serves these.
         assertTrue(queries.size() > 30);

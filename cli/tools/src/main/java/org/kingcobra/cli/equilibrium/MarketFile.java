@@ -1,11 +1,8 @@
 package org.kingcobra.cli.equilibrium;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -20,7 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.SourceFile;
+import org.kingcobra.http.internal.JsonFactories;
 import org.kingcobra.mac.economy.price.FisherMarket;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.jr.ob.JSON;
 
 /** Reads markets from JSON in the format of docs/how-to/analyze-payments.md#market-equilibrium. Decimals are read exactly. */
 final class MarketFile {
@@ -28,6 +33,10 @@ final class MarketFile {
     private static final String DENSE = "utilities_buyer_by_good";
     private static final String SPARSE = "utilities_sparse";
     private static final Set<String> MARKET_FIELDS = Set.of("goods", "money", "supply", DENSE, SPARSE);
+    private static final JsonFactory FACTORY = JsonFactories.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+            .build();
     private static final JSON READER = JSON.std.with(JSON.Feature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     /** A market with the names of its buyers and goods. The lists are empty where they are only numbered. */
@@ -49,16 +58,15 @@ final class MarketFile {
 
     /** Reads every market of a file, and passes the names of unknown fields to {@code ignored}. */
     static List<NamedMarket> read(SourceFile file, Consumer<String> ignored) {
-        try (JsonParser json = new JsonFactory()
-                .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-                .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
-                .createParser(file.text())) {
+        try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), file.text())) {
             Object root = json.nextToken() == null ? null : READER.anyFrom(json);
             checkArgument(json.nextToken() == null, "expected the end of the file after one object");
             return markets(root, ignored);
         } catch (IllegalArgumentException e) {
             throw new UsageException(file.name() + ": " + e.getMessage());
-        } catch (JsonProcessingException e) {
+        } catch (JacksonIOException e) {
+            throw SourceFile.unreadable(file.name(), requireNonNull(e.getCause()));
+        } catch (JacksonException e) {
             String line =
                     e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
             throw new UsageException(file.name() + line + ": " + e.getOriginalMessage());

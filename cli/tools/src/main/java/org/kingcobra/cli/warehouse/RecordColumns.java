@@ -1,12 +1,6 @@
 package org.kingcobra.cli.warehouse;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.jr.ob.JSON;
 import com.google.common.primitives.Ints;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -24,6 +18,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.http.internal.JsonFactories;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.jr.ob.JSON;
 
 /**
  * The Parquet columns of one type, which it fills from the JSON of {@code JsonDecoder}. A record gives a column for
@@ -35,7 +35,7 @@ final class RecordColumns {
     static final String NUMBER = "optional int64 %s;";
     static final String TRUTH = "optional boolean %s;";
     private static final String OFFSET = ".offset_seconds";
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = JsonFactories.builder().build();
 
     private record Cell(int position, Function<String, Object> parser) {}
 
@@ -124,21 +124,19 @@ final class RecordColumns {
     void append(String json, List<@Nullable Object> row) {
         int first = row.size();
         byPath.forEach((path, cell) -> row.add(null));
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
             parser.nextToken();
             read(root, parser, json, (position, value) -> row.set(first + position, value));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
-    private void read(String path, JsonParser parser, String json, BiConsumer<Integer, Object> row) throws IOException {
+    private void read(String path, JsonParser parser, String json, BiConsumer<Integer, Object> row) {
         if (parser.currentToken() == JsonToken.VALUE_NULL) {
             return;
         }
         Cell cell = byPath.get(path);
         if (cell == null) {
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String inner = path + "." + parser.currentName();
                 parser.nextToken();
                 read(inner, parser, json, row);
@@ -148,10 +146,10 @@ final class RecordColumns {
             row.accept(cell.position(), json.substring(from, (int)
                     parser.skipChildren().currentLocation().getCharOffset()));
         } else {
-            row.accept(cell.position(), cell.parser().apply(parser.getText()));
+            row.accept(cell.position(), cell.parser().apply(parser.getString()));
             Cell offset = byPath.get(path + OFFSET);
             if (offset != null) {
-                row.accept(offset.position(), offset.parser().apply(parser.getText()));
+                row.accept(offset.position(), offset.parser().apply(parser.getString()));
             }
         }
     }

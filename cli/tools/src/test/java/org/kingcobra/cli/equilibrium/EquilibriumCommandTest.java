@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +28,9 @@ import org.kingcobra.mac.economy.price.FisherMarket;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium;
 import org.kingcobra.mac.economy.price.PriceAdjustment;
 import org.kingcobra.mac.economy.price.PriceSeries;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 class EquilibriumCommandTest {
     private static final Path LOGGED = Path.of("../../../shared/data/equilibrium.json");
@@ -37,10 +38,10 @@ class EquilibriumCommandTest {
     /** Every number of a document, by its JSON pointer. */
     private static Map<String, Double> numbers(String text) throws IOException {
         Map<String, Double> numbers = new TreeMap<>();
-        try (JsonParser json = new JsonFactory().createParser(text)) {
+        try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), text)) {
             while (json.nextToken() != null) {
                 if (json.currentToken().isNumeric()) {
-                    numbers.put(json.getParsingContext().pathAsPointer().toString(), json.getDoubleValue());
+                    numbers.put(json.streamReadContext().pathAsPointer().toString(), json.getDoubleValue());
                 }
             }
         }
