@@ -19,7 +19,7 @@
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <gpg.skip>true</gpg.skip>
-        <protobuf.version>${protobuf.server.version}</protobuf.version>
+        <protobuf.version>${protobuf.newest.version}</protobuf.version>
     </properties>
 
     <dependencies>

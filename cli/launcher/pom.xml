@@ -26,7 +26,7 @@
         <forkCount>2</forkCount>
         <!-- The tutorials take longest, so they must not begin last. -->
         <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
-        <protobuf.version>${protobuf.server.version}</protobuf.version>
+        <protobuf.version>${protobuf.newest.version}</protobuf.version>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
 
@@ -129,7 +129,7 @@
                                 <artifactItem>
                                     <groupId>com.google.protobuf</groupId>
                                     <artifactId>protobuf-java</artifactId>
-                                    <version>3.25.9</version>
+                                    <version>${protobuf.oldest.version}</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>com.google.guava</groupId>

@@ -19,7 +19,7 @@
         <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
         <!-- The build runs no other module in parallel with this one. -->
         <forkCount>2</forkCount>
-        <protobuf.version>${protobuf.server.version}</protobuf.version>
+        <protobuf.version>${protobuf.newest.version}</protobuf.version>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
 

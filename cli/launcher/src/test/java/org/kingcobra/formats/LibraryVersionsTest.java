@@ -98,12 +98,13 @@ class LibraryVersionsTest {
     }
 
     @Test
-    void theOldestProtocolBuffersAreThoseThatTheLibraryDeclares() throws Exception {
+    void theOldestProtocolBuffersAreThoseThatTheLibraryIsCompiledFor() throws Exception {
         Path jar = libraries.resolve("protobuf-java.jar");
         assertEquals(jar, SourceCompiler.locationOf(oldest.loadClass(ByteString.class.getName())));
         try (JarFile file = new JarFile(jar.toFile())) {
             String version = file.getManifest().getMainAttributes().getValue("Bundle-Version");
-            assertTrue(Files.readString(Path.of("../../pom.xml")).contains("<protobuf.version>" + version + "<"));
+            assertTrue(
+                    Files.readString(Path.of("../../pom.xml")).contains("<protobuf.oldest.version>" + version + "<"));
         }
     }
 

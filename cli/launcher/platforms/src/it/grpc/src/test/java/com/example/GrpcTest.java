@@ -1,6 +1,7 @@
 package com.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -19,6 +20,12 @@ class GrpcTest {
     @Test
     void aServerAnswersACallWhileAGroupRuns() throws Exception {
         assertEquals("Alice was here\nand again\n", Guestbook.signTwice(GrpcTest::call));
+    }
+
+    /** Only version 4 has this class. */
+    @Test
+    void theseTestsRunOnProtocolBuffers3() {
+        assertThrows(ClassNotFoundException.class, () -> Class.forName("com.google.protobuf.RuntimeVersion"));
     }
 
     /** Reaches more of the library's classes than a group alone. */

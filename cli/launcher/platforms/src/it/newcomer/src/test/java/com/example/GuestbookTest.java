@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.RuntimeVersion;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -21,6 +22,12 @@ class GuestbookTest {
     @Test
     void aGroupRuns() throws Exception {
         assertEquals("Alice was here\nand again\n", Guestbook.signTwice(() -> {}));
+    }
+
+    /** Only version 4 has this class. */
+    @Test
+    void anApplicationGetsProtocolBuffers4() {
+        assertEquals(4, RuntimeVersion.MAJOR);
     }
 
     @SimTest(schedules = 20)
