@@ -10,18 +10,11 @@ updates:
     ignore:
       # Releases set these versions.
       - dependency-name: org.kingcobra:*
-      # These are pinned on purpose: docs/internals/decisions/0002-dependencies.md
+      # This is pinned on purpose: docs/internals/decisions/0002-dependencies.md
       - dependency-name: net.jqwik:*
-      - dependency-name: com.google.protobuf:*
-        update-types: [version-update:semver-major]
-      # Their newer versions require Java 21 or Maven 3.9.
-      - dependency-name: io.github.ascopes:protobuf-maven-plugin
-      - dependency-name: com.google.errorprone:error_prone_core
-      - dependency-name: com.puppycrawl.tools:checkstyle
-        update-types: [version-update:semver-major]
 
   - package-ecosystem: npm
-    directory: /bft-core/http/typescript
+    directories: [/bft-core/http/typescript, /docs/examples/receipts]
     schedule:
       interval: monthly
 

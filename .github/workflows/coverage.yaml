@@ -13,10 +13,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # some tests run the last release
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: |
@@ -27,7 +27,7 @@ jobs:
       - run: echo "OTHER_JAVA_HOME=$JAVA_HOME_17_X64" >>"$GITHUB_ENV"
       - run: .ci/install && .ci/build-releases && .ci/coverage
       - run: cat target/coverage/packages.md >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: coverage
           path: target/coverage/html/

@@ -13,10 +13,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 250
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # .ci/nightly builds the released commits
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: |
@@ -27,7 +27,7 @@ jobs:
       # HostsIT and DeployedIT make namespaces and cgroups.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" KINGCOBRA_PRIVILEGED=true .ci/nightly
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports
           path: |

@@ -15,7 +15,7 @@
 
     <properties>
         <module.name>org.kingcobra.spring</module.name>
-        <spring-boot-4.version>4.0.0</spring-boot-4.version>
+        <spring-boot-4.version>4.2.1</spring-boot-4.version>
     </properties>
 
     <dependencyManagement>

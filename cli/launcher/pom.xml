@@ -54,7 +54,7 @@
             <!-- for docs/examples/databases -->
             <groupId>org.rocksdb</groupId>
             <artifactId>rocksdbjni</artifactId>
-            <version>11.8.1</version>
+            <version>11.14.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>

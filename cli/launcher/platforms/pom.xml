@@ -77,7 +77,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-invoker-plugin</artifactId>
-                <version>3.9.1</version>
+                <version>3.11.0</version>
                 <configuration>
                     <mavenHome>${project.build.directory}/apache-maven-${oldest.maven.version}</mavenHome>
                     <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>

@@ -18,7 +18,7 @@
             <dependency>
                 <groupId>com.google.cloud</groupId>
                 <artifactId>libraries-bom</artifactId>
-                <version>26.93.0</version>
+                <version>26.97.0</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>

@@ -17,17 +17,17 @@
         <dependency>
             <groupId>io.grpc</groupId>
             <artifactId>grpc-netty</artifactId>
-            <version>1.85.1</version>
+            <version>1.86.0</version>
         </dependency>
         <dependency>
             <groupId>io.grpc</groupId>
             <artifactId>grpc-protobuf</artifactId>
-            <version>1.85.1</version>
+            <version>1.86.0</version>
         </dependency>
         <dependency>
             <groupId>io.grpc</groupId>
             <artifactId>grpc-services</artifactId>
-            <version>1.85.1</version>
+            <version>1.86.0</version>
         </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>

@@ -18,7 +18,7 @@
             <dependency>
                 <groupId>io.quarkus</groupId>
                 <artifactId>quarkus-bom</artifactId>
-                <version>3.33.2</version>
+                <version>3.37.4</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>

@@ -24,7 +24,7 @@ class KotlinServiceIT {
               <groupId>test</groupId><artifactId>kotlin</artifactId><version>1</version>
               <dependencies><dependency>
                 <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-compiler-embeddable</artifactId>
-                <version>2.4.21</version>
+                <version>2.5.0</version>
               </dependency></dependencies>
             </project>
             """;
