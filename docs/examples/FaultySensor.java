@@ -17,8 +17,7 @@ void main() {
         }
         int tau = 1; // how many sensors may be faulty
         BigDecimal halfWidth = BigDecimal.valueOf(2); // how far an honest one may be from the truth
-        ChannelRules rules =
-                ChannelRules.periodic(new Unit("Cel", 0), Duration.ofMinutes(1), halfWidth, tau, sensors);
+        ChannelRules rules = ChannelRules.periodic(new Unit("Cel", 0), Duration.ofMinutes(1), halfWidth, tau, sensors);
         Client owner = group.client(Identities.generate());
         owner.call(new CreateChannel("hall", rules));
 
@@ -28,8 +27,7 @@ void main() {
             devices.get(i).call(new SubmitValues("hall", List.of(value.at(now))));
         }
 
-        ClosedRound round =
-                owner.call(new GetLatest("hall", 1, Optional.empty())).getFirst();
+        ClosedRound round = owner.call(new GetLatest("hall", 1, Optional.empty())).getFirst();
         FusedValue fused = round.value().orElseThrow();
         IO.println(fused.lower() + " to " + fused.upper()); // prints: 19 to 22
         IO.println(names[round.result().accused().getFirst().sensor()]); // prints: south

@@ -13,7 +13,6 @@ void main() {
         MacCoin coin = wallet.coins().join().orThrow().getFirst();
         IO.println(coin.move(bob.id()).join().orThrow().amount()); // prints: 1
         IO.println(wallet.balance(alice.id()).join().orThrow()); // prints: 9
-        IO.println(
-                new MacClient(group.client(bob)).balance(bob.id()).join().orThrow()); // prints: 1
+        IO.println(new MacClient(group.client(bob)).balance(bob.id()).join().orThrow()); // prints: 1
     }
 }
