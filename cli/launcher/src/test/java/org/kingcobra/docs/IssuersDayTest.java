@@ -112,7 +112,6 @@ class IssuersDayTest {
         bob.call(new Agree());
     }
 
-    // guide
     public record Agree() implements Command<Done> {}
 
     public record Repay(long cents) implements Command<Done> {}
@@ -178,7 +177,6 @@ class IssuersDayTest {
             }
         }
     }
-    // end
 
     @Test
     void aFreezeHoldsAWaitingDebitAfterTheReinstatement() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +20,7 @@ import org.kingcobra.testing.LoopbackGroup;
 /** Follows the page on payments in a shell. Gateways, shop and customer are processes, and the four replicas run in this one. */
 @Tag("nightly")
 class TakePaymentsIT {
-    private static final Path PAGE = Path.of("../../docs/how-to/use-the-ledger.md");
+    private static final Path PAGE = Path.of("../../docs/tutorial/take-payments.md");
 
     @TempDir
     Path folder;
@@ -28,7 +29,7 @@ class TakePaymentsIT {
     void aShopCountsEachPaymentOnceAcrossCrashes() throws IOException, UsageException {
         int invoiced =
                 IntStream.rangeClosed(1, 150).map(number -> 1 + number % 90).sum();
-        follow(TutorialPage.section(PAGE, "Accept payments")
+        follow(Files.readString(PAGE)
                 .replace("await_sales 100\n", "await_sales 15\n")
                 .replace("head -n 500", "head -n 75")
                 .replaceAll("\\b1000\\b", "150")
@@ -39,7 +40,7 @@ class TakePaymentsIT {
     @Tag("nightly")
     @Tag("long")
     void aShopCountsEachOfAThousandPaymentsOnceAcrossCrashes() throws IOException, UsageException {
-        follow(TutorialPage.section(PAGE, "Accept payments"));
+        follow(Files.readString(PAGE));
     }
 
     private void follow(String page) throws IOException, UsageException {
