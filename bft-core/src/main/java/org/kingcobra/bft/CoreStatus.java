@@ -13,7 +13,8 @@ public enum CoreStatus implements Status {
     DONE(0),
     /**
      * The group no longer remembers whether it executed the operation, and will not execute it in the future. The
-     * client had stopped waiting for it, or was idle for so long that the group evicted its session.
+     * client had stopped waiting for it, or was idle for so long that the group evicted its session. The client throws
+     * {@link IndeterminateOutcomeException}.
      */
     EXPIRED(1),
     /**
@@ -27,10 +28,13 @@ public enum CoreStatus implements Status {
     RESULT_FORGOTTEN(11),
     /** No active service has the given tag. A newly added service is unknown until the group has activated it. */
     UNKNOWN_SERVICE(5),
-    /** The service cannot decode the payload; the result describes the expected form. */
+    /**
+     * The service cannot decode the payload, or the command names a {@code ClientId} that has never had a permit. The
+     * result describes the expected form.
+     */
     MALFORMED_COMMAND(6),
     /**
-     * The service's result exceeds the size limit. The command is rolled back, unless the service is a
+     * The service's result exceeds 1 MiB. The command is rolled back, unless the service is a
      * {@link StateMachine}.
      */
     RESULT_TOO_LARGE(7),
@@ -60,7 +64,7 @@ public enum CoreStatus implements Status {
     NOT_READABLE(15),
     /**
      * The command or query exceeds the work that one client may cause in a batch: 2,097,152 steps, or about 10,000 small
-     * writes. Split it into chunks, as docs/how-to/use-timers.md shows.
+     * writes. Split it into chunks: see docs/how-to/use-timers.md#bulk-work-imports-mass-deletions-and-nightly-jobs.
      */
     TOO_MUCH_WORK(16),
     /** The operation is administrative, and the caller's key is not part of the group's current authority. */
@@ -116,13 +120,15 @@ public enum CoreStatus implements Status {
      */
     UNKNOWN_REQUEST(41),
     /**
-     * The command would exceed the client's storage quota. A client may not use more of a service's or the group's
-     * capacity than would remain for all other clients.
+     * The command would exceed the client's storage quota: its allowance, or its party's share. The explanation says
+     * which, and who can raise it. In an open group, a client may not use more of a service's or the group's capacity
+     * than would remain for all other clients. See docs/explanation/parties.md#resource-quotas-of-parties-and-customers.
      */
     STORAGE_QUOTA_EXHAUSTED(42),
     /**
      * The request requires a secondary index that is incomplete after an upgrade. Try again later. If the group cannot
-     * index an entry, the refusal lasts until that entry or its function is repaired.
+     * index an entry, the replicas log that entry, and the refusal lasts until the entry or its function is repaired.
+     * See docs/how-to/release-a-change.md#add-a-secondary-index.
      */
     INDEX_NOT_READY(43),
     /** A map key to be stored, or a prefix used to search an index, exceeds 2 KiB. */
@@ -143,12 +149,14 @@ public enum CoreStatus implements Status {
     PERMIT_REFUSED(49),
     /**
      * The request concerns a time that the group's agreed time has not reached, so its answer could still change. Ask again later.
-     * The result contains that time in ISO 8601 format.
+     * The library's clients do so within their timeout. The result contains that time in ISO 8601 format.
      */
     TIME_NOT_REACHED(51),
     /**
      * The handler was not run, because it has hung or exhausted the heap or the stack before, perhaps in this very request.
-     * An exception of a {@link DatabaseStateMachine} at every replica counts too. The result names the handler. The service's next version lifts this circuit breaker, and so can the group's authority.
+     * An exception of a {@link DatabaseStateMachine} at every replica counts too. The request has changed nothing, and the
+     * result names the handler. A retry fails too, until the service's next version or the group's authority lifts this circuit
+     * breaker. See docs/how-to/release-a-change.md#when-a-handler-hangs-or-exhausts-the-heap.
      */
     CIRCUIT_BREAKER_OPEN(52);
 

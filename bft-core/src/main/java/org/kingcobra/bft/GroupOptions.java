@@ -159,7 +159,8 @@ public final class GroupOptions {
     }
 
     /**
-     * Selects the consensus engine. The default is {@code smart}, the library's own implementation.
+     * Selects the consensus engine. The default is {@code smart}, the library's own implementation. The engine
+     * {@code bftsmart} needs the dependency {@code bft-bftsmart}.
      *
      * @param name one of the names that {@link Replicas#engines} returns
      * @return a copy with the new value
@@ -194,6 +195,7 @@ public final class GroupOptions {
     /**
      * Sets how often replicas report their clocks while the group is busy. The group derives the agreed time, which
      * services see, from these reports. The default is 200 ms. A nonzero period below 50 ms acts as 50 ms.
+     * The period also limits the age of agreed time: see docs/how-to/use-timers.md#accuracy-of-agreed-time.
      *
      * @param period the interval, from 1 ms to 24 days and rounded down to milliseconds; or zero to report only on
      *     {@link ReplicaGroup#syncClocks}
@@ -479,8 +481,8 @@ public final class GroupOptions {
          * outage. The default is {@link Instant#EPOCH}, which confirms nothing.
          *
          * <p>The time on which the replicas agree never moves backward, so a jump caused by a wrong clock cannot be
-         * undone. A replica therefore reports its clock only up to {@link #CLOCK_JUMP_DAYS_MAX} days after that agreed
-         * time or the time set here. See docs/how-to/monitor.md.
+         * undone. A replica therefore reports its clock only up to 21 days ({@link #CLOCK_JUMP_DAYS_MAX}) after that agreed
+         * time or the time set here. See docs/how-to/monitor.md#handle-clock-skew-and-long-downtime.
          *
          * @param time the current date, not before 1970. Obtain it from a person, because reading the clock would
          *     defeat the check for a wrong clock

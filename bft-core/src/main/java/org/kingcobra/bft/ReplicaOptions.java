@@ -154,7 +154,8 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Sets whether the replica waits for its write-ahead log to reach the disk before it votes.
+     * Sets whether the replica waits for its write-ahead log to reach the disk before it votes. With
+     * {@link Durability#ASYNC} it does not wait, so a crash makes the replica amnesiac.
      *
      * @param newDurability {@link Durability#DURABLE}, which is the default, or {@link Durability#ASYNC}
      * @return a copy with the new value

@@ -15,7 +15,9 @@ final class BreakerMeters {
 
     BreakerMeters(MeterRegistry registry, Tags tags) {
         gauge = MultiGauge.builder("kingcobra.circuit.breaker")
-                .description("1 for a handler that has hung or exhausted the heap")
+                .description(
+                        "1 for each circuit breaker of a handler that has hung or exhausted the heap. The state is open,"
+                                + " voted, or declined for a fast read")
                 .tags(tags)
                 .register(registry);
     }

@@ -21,10 +21,14 @@ public final class FaultMeters implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("kingcobra.client.faults", () -> count(true))
-                .description("Faults of replicas for which this client has proof")
+                .description(
+                        "Faults of replicas for which this client has proof. It counts the first 100 of each kind and "
+                                + "replica")
                 .register(registry);
         Gauge.builder("kingcobra.client.suspicions", () -> count(false))
-                .description("Wrong answers that this client has seen, and cannot prove")
+                .description(
+                        "Wrong answers that this client has seen, and cannot prove. It counts the first 100 of each kind"
+                                + " and replica")
                 .register(registry);
         FunctionCounter.builder("kingcobra.client.wrong.answers", client, Client::wrongAnswers)
                 .description("All wrong answers without proof, including those that the client has not kept")

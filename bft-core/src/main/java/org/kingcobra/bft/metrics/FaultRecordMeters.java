@@ -20,11 +20,15 @@ final class FaultRecordMeters {
 
     FaultRecordMeters(MeterRegistry registry, Tags tags) {
         convictions = MultiGauge.builder("kingcobra.conviction.timestamp.seconds")
-                .description("The agreed time of a conviction that is not lifted")
+                .description(
+                        "The agreed time of each conviction that is not lifted. The role is voter, learner, standby or "
+                                + "removed")
                 .tags(tags)
                 .register(registry);
         absences = MultiGauge.builder("kingcobra.absent.seconds")
-                .description("Time within the last day in which the group has not heard from a replica")
+                .description(
+                        "Time within the last day in which the group has not heard from a replica, in steps of five "
+                                + "minutes")
                 .tags(tags)
                 .register(registry);
     }

@@ -79,7 +79,7 @@ public final class ReplicaMeters implements MeterBinder {
         return Maps.toMap(
                 EnumSet.allOf(Phase.class),
                 phase -> Timer.builder("kingcobra.phase")
-                        .description("Time in a phase of ordering")
+                        .description("Time in a phase of ordering, in buckets from 100 us to 13 s")
                         .serviceLevelObjectives(buckets)
                         .tags(tags.and("phase", word(phase)))
                         .register(registry));
@@ -150,7 +150,9 @@ public final class ReplicaMeters implements MeterBinder {
     private void bindStore(MeterRegistry registry, String store) {
         Supplier<Usage> usage = () -> metrics.storage().getOrDefault(store, new Usage(0, 0));
         Gauge.builder("kingcobra.stored.bytes", () -> usage.get().bytes())
-                .description("Bytes in a store")
+                .description(
+                        "Bytes in a store, which is a service, its /events or /ids, 'all services', the 'file system' or"
+                                + " the 'history file system'")
                 .tags(tags.and("store", store))
                 .register(registry);
         Gauge.builder("kingcobra.capacity.bytes", () -> usage.get().capacityBytes())
@@ -168,7 +170,9 @@ public final class ReplicaMeters implements MeterBinder {
                         () -> forecast.get()
                                 .map(each -> each.daysUntilFull().orElse(Double.POSITIVE_INFINITY))
                                 .orElse(Double.NaN))
-                .description("Days until a share of the storage is full, at its present growth")
+                .description(
+                        "Days until a share of the storage is full, at its present growth: 0 if it is full, and +Inf if "
+                                + "it does not grow. A share belongs to a party, (authority), (owner) or (open group)")
                 .tags(tags.and("share", share))
                 .register(registry);
         Gauge.builder(
@@ -180,15 +184,22 @@ public final class ReplicaMeters implements MeterBinder {
     }
 
     private void bindParty(MeterRegistry registry, String party) {
-        bindUsage(registry, party, "keys", "Clients of a party", PartyUsage::clients);
+        bindUsage(registry, party, "keys", "Client keys of a party", PartyUsage::clients);
         bindUsage(registry, party, "stored.bytes", "Bytes that a party stores", PartyUsage::storedBytes);
         bindUsage(registry, party, "share.bytes", "Bytes that a party may store", PartyUsage::shareBytes);
-        bindUsage(registry, party, "ordered.bytes", "Ordered bytes that a party has signed", PartyUsage::orderedBytes);
+        bindUsage(
+                registry,
+                party,
+                "ordered.bytes",
+                "Bytes of the ordered envelopes that a party's keys and replicas have signed, since the group's "
+                        + "creation or its last recovery",
+                PartyUsage::orderedBytes);
         bindUsage(
                 registry,
                 party,
                 "disputable.bytes",
-                "Ordered bytes of a party that another party could have caused",
+                "Ordered bytes of a party that another party's leader could have caused: repeated envelopes, and"
+                        + " envelopes of revoked keys",
                 PartyUsage::disputableBytes);
         bindUsage(registry, party, "suspended", "1 if a party is suspended", usage -> usage.isSuspended() ? 1L : 0L);
         Supplier<Duration> time = () -> metrics.threadTime().getOrDefault(party, Duration.ZERO);
@@ -196,7 +207,9 @@ public final class ReplicaMeters implements MeterBinder {
                         "kingcobra.party.thread.seconds",
                         metrics,
                         _ -> time.get().toNanos() / 1e9)
-                .description("Time that this replica's thread has worked for a party")
+                .description(
+                        "Time that this replica has spent on a party's queries, commands, timers, admission and backups,"
+                                + " and on refused messages of the party's replica")
                 .tags(tags.and("party", party))
                 .register(registry);
     }
@@ -216,7 +229,9 @@ public final class ReplicaMeters implements MeterBinder {
     private void bindPeer(MeterRegistry registry, int peer) {
         for (Conduct conduct : Conduct.values()) {
             FunctionCounter.builder("kingcobra.misbehavior", metrics, replica -> replica.count(peer, conduct))
-                    .description("Misbehavior that this replica has seen of a peer")
+                    .description(
+                            "Misbehavior that this replica has seen of a peer. The kind is proof, invalid_message or "
+                                    + "suspicion")
                     .tags(tags.and("peer", Integer.toString(peer), "kind", word(conduct)))
                     .register(registry);
         }
@@ -224,15 +239,18 @@ public final class ReplicaMeters implements MeterBinder {
 
     private static String help(Count count) {
         return switch (count) {
-            case BATCHES -> "Batches executed";
+            case BATCHES -> "Batches that this process has executed";
             case ENVELOPES -> "Signed envelopes in executed batches";
             case ORDERED_BYTES -> "Bytes of the envelopes in executed batches";
-            case BUSY_ANSWERS -> "Envelopes refused for lack of capacity";
-            case LEADER_CHANGES -> "Leaders that were replaced on suspicion of a fault";
-            case COMPLETED_TERMS -> "Terms that ended with a regular hand-over";
+            case BUSY_ANSWERS -> "Envelopes that were answered with BUSY, for lack of capacity";
+            case LEADER_CHANGES ->
+                "Leaders that this replica has replaced on suspicion of a fault. A healthy group has none";
+            case COMPLETED_TERMS ->
+                "Regular hand-overs of the leader: one for each term while there is work, and one for each "
+                        + "planned stop of a leader";
             case STATE_TRANSFERS -> "Completed state transfers from peers";
-            case DIVERGENCES -> "Checkpoints that differed from those of a quorum";
-            case DAMAGED_FILES -> "Files that were found damaged, and are replaced";
+            case DIVERGENCES -> "Checkpoints at which this replica's state differed from the state of a quorum";
+            case DAMAGED_FILES -> "Files that were found damaged, and are replaced. The log names each file";
         };
     }
 
@@ -244,19 +262,26 @@ public final class ReplicaMeters implements MeterBinder {
             case QUORUM -> "Voters that the group needs to order anything";
             case IS_VOTER -> "1 if this replica is one of the voters";
             case PENDING_ENVELOPES -> "Envelopes that are not executed yet";
-            case LAG_BATCHES -> "Batches by which f+1 replicas are ahead";
-            case TRANSFER_FETCHED_BYTES -> "Bytes that the running state transfer has fetched";
+            case LAG_BATCHES -> "Batches by which f+1 replicas are ahead of this replica";
+            case TRANSFER_FETCHED_BYTES ->
+                "Bytes that the running state transfer has fetched. It equals the total while the snapshot is "
+                        + "installed, and is 0 afterwards";
             case TRANSFER_TOTAL_BYTES -> "Estimated bytes that the running state transfer needs in all";
-            case CLOCK_OFFSET_SECONDS -> "This replica's clock minus agreed time";
-            case FAULTS_TOLERATED -> "How many more replicas may fail";
+            case CLOCK_OFFSET_SECONDS ->
+                "This replica's clock minus agreed time. It is negative if agreed time is ahead";
+            case FAULTS_TOLERATED ->
+                "How many more replicas may fail: f, minus the voters that are silent, lagging, convicted or "
+                        + "proved faulty. It may be negative. A voter with a broken address lowers it too, but not below 0";
             case CONVICTIONS -> "Convictions of replicas since the group began";
             case CONVICTED_VOTERS -> "Voters that are convicted now";
             case STANDBYS -> "Standbys that are listed and not convicted";
             case REPLACEMENTS_LEFT -> "Convicted voters that standbys may still replace";
-            case DISK_PENDING_SYNC_SECONDS -> "Age of the oldest unfinished sync of the log or the history";
-            case HISTORY_BYTES -> "Bytes in the history folder";
-            case HISTORY_FIRST_BATCH -> "The oldest batch that the history still retains";
-            case HISTORY_MISSING_BATCHES -> "Batches in the newest gap of the history folder";
+            case DISK_PENDING_SYNC_SECONDS ->
+                "Age of the oldest unfinished sync of the log or write to the history, in whole seconds";
+            case HISTORY_BYTES -> "Bytes in the history folder, or 0 without that folder";
+            case HISTORY_FIRST_BATCH ->
+                "The oldest batch that the history folder still retains, or 0 without that folder";
+            case HISTORY_MISSING_BATCHES -> "Batches in the newest gap of the history folder, or 0 if no gap is known";
         };
     }
 

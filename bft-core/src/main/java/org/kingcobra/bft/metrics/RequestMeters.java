@@ -37,14 +37,15 @@ final class RequestMeters implements RequestRecorder {
         }
         // The buckets range from 4 us to 4 s.
         duration = Timer.builder("kingcobra.request.duration")
-                .description("Time to execute a request")
+                .description("Time to execute a request, without consensus and queueing, in buckets from 4 us to 4 s")
                 .serviceLevelObjectives(IntStream.rangeClosed(1, 11)
                         .mapToObj(power -> Duration.ofNanos(1_000L << (2 * power)))
                         .toArray(Duration[]::new))
                 .tags(tags)
                 .register(registry);
         Gauge.builder("kingcobra.request.failure.age.seconds", () -> (clock.monotonicTime() - failedNanos) / 1e9)
-                .description("Time since the last failure of a type of request")
+                .description(
+                        "Time since the last failure of a type of request, or NaN if this process has seen no failure")
                 .tags(tags)
                 .register(registry);
     }

@@ -60,47 +60,76 @@ public interface ReplicaMetrics {
 
     /** The replica's health. The first constant that applies counts. */
     enum Health {
-        /** It was closed, or has failed. */
+        /** The replica was closed, or has failed. Read its log. */
         STOPPED,
-        /** It loads its files, or waits for absent voters because its folder is empty or stale. */
+        /**
+         * The replica loads its files and replays its log, or waits for absent voters because its folder is empty or
+         * stale. Wait, and start its peers.
+         */
         STARTING,
         /**
-         * A sync of its log or history has lasted three seconds. Or its syncs take over 100 ms, and much longer than those of a
-         * quorum. It does not lead, and resumes by itself when the disk recovers.
+         * A sync of the replica's log or history has lasted three seconds, or its syncs take over 100 ms and much longer
+         * than those of a quorum. It does not lead, and resumes by itself when the disk recovers. Check the disks of its
+         * log and its history.
          */
         SLOW_DISK,
         /**
-         * For a minute, its thread has not finished a turn, executed a batch, or read or written a file. While it installs a
-         * snapshot, that time is ten minutes. A handler that is still within its limit of time does not count.
+         * For a minute, the replica's thread has not finished a turn of its loop, executed a batch, or read or written a
+         * file. While it installs a snapshot, that time is ten minutes. A handler that is still within its time limit does
+         * not count. Take a thread dump, and then restart the replica.
          */
         STUCK,
-        /** Its thread has not finished a turn for five seconds, and does not install a snapshot. */
+        /**
+         * The replica's thread has not finished a turn of its loop for five seconds, and does not install a snapshot. Look
+         * for a slow service or a full heap.
+         */
         BUSY,
-        /** Its log has no space, or its history cannot be written. It resumes by itself when that ends. */
+        /**
+         * The replica's log has no space, or its history cannot be written. Free some space, and the replica resumes by
+         * itself.
+         */
         DISK_FULL,
-        /** Its own history has no quorum, because too many voters are in another. */
+        /**
+         * The replica's own history has no quorum, because too many voters are in another history. It stops once it sees
+         * their certificate. See docs/how-to/recover.md.
+         */
         OTHER_HISTORY,
-        /** Its state differs from that of a quorum. It fetches theirs. */
+        /**
+         * The replica's state differs from the state of a quorum, so it fetches the quorum's state. See
+         * docs/reference/determinism.md.
+         */
         DIVERGED,
         /**
-         * Its checkpoint gets no quorum because the states differ, or more than f voters have other results for the same batches.
-         * Only replicas on the network compare results between checkpoints.
+         * The replica's checkpoint gets no quorum because the states differ, or more than f voters have other results for
+         * the same batches. Only replicas on the network compare results between checkpoints. See
+         * docs/how-to/recover.md#repair-diverged-replicas-a-split.
          */
         SPLIT,
         /**
-         * It has voted for a circuit breaker, and does not execute that batch until all voters agree, f+1 have finished the batch,
-         * or the authority decides.
+         * The replica has voted for a circuit breaker, and does not execute that batch until all voters agree, f+1 have
+         * finished the batch, or the authority decides. Start the other voters, or see
+         * docs/how-to/release-a-change.md#decide-without-all-voters.
          */
         AWAITING_BREAKER,
-        /** It has not heard from a quorum for five seconds. */
+        /** The replica has not heard from a quorum for five seconds. Run {@code kingcobra status}. */
         NO_QUORUM,
-        /** It lacks batches that f+1 replicas had executed five seconds ago, or pages or files that its disk has lost. */
+        /**
+         * The replica installs a snapshot, lacks batches that f+1 replicas had executed five seconds ago, or lacks pages
+         * or files that its disk has lost. Check its CPU, disk and links, and see
+         * docs/how-to/monitor.md#watch-a-replica-catch-up.
+         */
         LAGGING,
-        /** It is new or amnesiac, and the group has not admitted it as a voter yet. */
+        /**
+         * The replica is new or amnesiac, and the group has not admitted it as a voter yet. It may lag too. Wait, but if
+         * more than f voters are in this state, follow the advice of {@code kingcobra status}.
+         */
         NOT_VOTING,
-        /** It votes, but withholds its clock: the reading is so far ahead of agreed time that the jump needs consent. */
+        /**
+         * The replica votes, but withholds its clock reading, which is over 21 days ahead of agreed time. See
+         * docs/how-to/monitor.md#handle-clock-skew-and-long-downtime.
+         */
         CLOCK_AHEAD,
-        /** It votes or stands by, and executes what the group decides. */
+        /** The replica votes or stands by, and executes what the group decides. */
         READY;
 
         /** False only where a restart of this process can help. It never depends on the peers. */

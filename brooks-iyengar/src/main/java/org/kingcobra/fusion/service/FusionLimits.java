@@ -6,46 +6,61 @@ import java.time.Duration;
 final class FusionLimits {
     private FusionLimits() {}
 
+    /** The most sensors in a channel. */
     static final int SENSORS_PER_CHANNEL_MAX = 1_024;
+    /** The most characters in the name of a channel or a sensor. */
     static final int NAME_LENGTH_MAX = 64;
+    /** The most characters in the name of a unit. */
     static final int UNIT_LENGTH_MAX = 32;
 
-    /** The largest power of ten in a {@code long}. */
+    /** The most decimals of a unit, because 10^18 is the largest power of ten in a {@code long}. */
     static final int SCALE_MAX = 18;
 
     static final long ROUND_MAX = 1L << 62;
 
-    /** The longest period, the longest grace, and the most that outages add to a grace. */
+    /** The longest period, the longest grace period, and the most that outages add to a grace period. */
     static final Duration SPAN_MAX = Duration.ofDays(7);
 
     /** A round takes readings this long before it begins, because agreed time may lag so far behind a correct clock. */
     static final Duration CLOCK_LEAD = Duration.ofSeconds(5);
 
-    /** The most readings in the kept results of a channel, and in its open rounds if it has a period. */
+    /** The most readings in a channel's kept results. The open rounds of a channel with a period can hold as many. */
     static final int STORED_READINGS_PER_CHANNEL = 32_768;
 
+    /** The most results that a channel keeps for queries. */
     static final int KEPT_RESULTS_MAX = 2_048;
 
-    /** The readings in kept results that the channels of one owner share equally, so that history does not fill the storage. */
+    /**
+     * The most readings in the kept results of one owner's channels, which share them equally. So old results do not
+     * fill the storage.
+     */
     static final int SHARED_STORED_READINGS = 1 << 19;
 
-    /** A channel keeps so many results, however many channels there are. */
+    /** The fewest results that a channel keeps, however many channels its owner has. */
     static final int KEPT_RESULTS_MIN = 16;
 
-    /** The retained events of all channels together. */
+    /** The most retained events of all channels together. */
     static final int RETAINED_EVENTS = 100_000;
 
+    /** The largest size of all retained events. */
     static final long RETAINED_BYTES = 64L << 20;
 
     /** The most readings in the open rounds of a channel without a period. One command can close them all. */
     static final int OPEN_READINGS_PER_CHANNEL = 4_096;
 
+    /** The most open rounds of a channel. */
     static final int OPEN_ROUNDS_MAX = 256;
 
-    /** This many rounds of each channel may wait for its service, even if other accounts have filled the storage. */
+    /**
+     * This many rounds of each channel may wait for the listener of its service, even if other accounts have filled
+     * the storage.
+     */
     static final int UNHEARD_ROUNDS_MIN = 256;
 
-    /** A timer or a submission closes no further round after this many sensors times rounds. That leaves work for accusations. */
+    /**
+     * A timer or a submission closes no further round after this many readings (sensors times rounds). That leaves
+     * work for accusations.
+     */
     static final int READINGS_CLOSED_AT_ONCE = 1_024;
 
     // Steps of work beside the changes of state, as CommandCostsIT measures them.

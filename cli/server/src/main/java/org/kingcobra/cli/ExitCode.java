@@ -8,16 +8,19 @@ public final class ExitCode {
     /** The command ran and found a problem, such as a malformed line or a violated invariant. */
     public static final int FOUND_WRONG = 1;
 
-    /** The command did not run, because an option or a file is invalid. */
+    /** The command did not run, because an option or a file is invalid. It wrote nothing to standard output. */
     public static final int USAGE = 2;
 
-    /** The group could not be started or did not answer. */
+    /** The build failed, the group could not be started or did not answer, or the output could not be written. */
     public static final int GROUP_FAILED = 3;
 
     /** The group has recorded an approval, and has changed nothing yet: other key holders must approve the proposal. */
     public static final int APPROVALS_NEEDED = 4;
 
-    /** A receipt's signatures are right, but its quorum needs keys that the group has retired. */
+    /**
+     * {@code verify} has found a receipt {@code UNPROVEN}: its signatures are right, but at most f of its signers
+     * still vote. Or {@code history} can prove only a part of a history.
+     */
     public static final int UNPROVEN = 5;
 
     private ExitCode() {}

@@ -124,7 +124,13 @@ final class ServiceMeters implements AutoCloseable {
         int readable = isCurrent && !hasFailed ? 1 : 0;
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         registry.config().commonTags("replica", Integer.toString(replica));
-        gauge(registry, "services.readable", Tags.empty(), readable, "1 if the warnings of the services are current");
+        gauge(
+                registry,
+                "services.readable",
+                Tags.empty(),
+                readable,
+                "1 if the metrics of the services are current. At 0 they keep their last values, because the "
+                        + "replica is not ready or its read has failed");
         warnings.ifPresent(all -> {
             for (Kind kind : Iterables.filter(List.of(Kind.values()), each -> each.scope() == Scope.SERVICES)) {
                 for (Owner owner : Owner.values()) {
@@ -139,7 +145,7 @@ final class ServiceMeters implements AutoCloseable {
                     "overdue.work.seconds",
                     Tags.of("service", oldest.owner()),
                     seconds,
-                    "The age of a service's oldest overdue work");
+                    "The age of a typed service's oldest due work, if that work is more than ten seconds late");
         }
         waiting.queues().stream().filter(queue -> queue.owner() == Owner.NAMED).forEach(queue -> bind(registry, queue));
         waiting.subscriptions().stream()
@@ -158,7 +164,12 @@ final class ServiceMeters implements AutoCloseable {
                 tags,
                 queue.backlog().depth(),
                 "The ready and the claimed items of a work queue");
-        gauge(registry, "queue.oldest.seconds", tags, age, "The age of a work queue's oldest item");
+        gauge(
+                registry,
+                "queue.oldest.seconds",
+                tags,
+                age,
+                "The age of a work queue's oldest ready or claimed item, or 0");
         gauge(registry, "queue.dead.letters", tags, queue.backlog().deadLetters(), "The dead letters of a work queue");
     }
 
@@ -178,8 +189,19 @@ final class ServiceMeters implements AutoCloseable {
                 tags,
                 lag.unread(),
                 "The retained messages that a subscription has not read");
-        gauge(registry, "subscription.lost.messages", tags, lag.lost(), "The unread messages that have expired");
-        gauge(registry, "subscription.expiry.seconds", tags, left, "The time until the oldest unread message expires");
+        gauge(
+                registry,
+                "subscription.lost.messages",
+                tags,
+                lag.lost(),
+                "The messages that have expired before a subscription has read them");
+        gauge(
+                registry,
+                "subscription.expiry.seconds",
+                tags,
+                left,
+                "The time until a subscription's oldest unread message expires, or the retention if it has read "
+                        + "all");
     }
 
     private static void gauge(MeterRegistry registry, String name, Tags tags, long value, String description) {
@@ -204,7 +226,7 @@ final class ServiceMeters implements AutoCloseable {
                 tags,
                 series.size(),
                 "Services, sensors, keys, channels or types that need attention");
-        String meaning = "The same warnings, with their subjects and evidence";
+        String meaning = "The warnings about the services, with their subjects and evidence";
         series.forEachEntry((labels, count) -> gauge(registry, "service.warning.subjects", labels, count, meaning));
     }
 

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
-import com.google.common.reflect.Reflection;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -19,10 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -38,18 +33,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.metrics.ReplicaMeters;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.status.Breaker;
-import org.kingcobra.bft.status.BreakerStatus;
-import org.kingcobra.bft.status.Conviction;
-import org.kingcobra.bft.status.FaultRecord;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardGroup;
-import org.kingcobra.console.Finding;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -61,19 +48,6 @@ class RunningGroupIT {
     /** Neither a term nor a leader timeout ends within this test's timeout, so only a hand-over changes the leader. */
     private static final EngineSettings LASTING_LEADER =
             EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMinutes(10)).withLeaderTerm(Duration.ofMinutes(10));
-
-    private static final Conviction CONVICTION = new Conviction(
-            1,
-            5,
-            ClientId.AUTHORITY,
-            "acme",
-            ReplicaFault.Kind.VOTED_TWICE,
-            1,
-            ClientId.AUTHORITY,
-            2,
-            Instant.EPOCH,
-            Optional.empty(),
-            Optional.empty());
 
     @TempDir
     Path folder;
@@ -130,9 +104,10 @@ class RunningGroupIT {
             String scraped = get(monitor, "/metrics");
             assertEquals(
                     Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));
-            assertNamesAreReal(scraped + scrapeOfAParty(metrics) + "\n"
-                    + ServiceMetersTest.scrape(() -> ServiceMetersTest.withWaitingWork("shop"))
-                    + ServiceMetersTest.scrape(() -> ServiceMetersTest.withWarnings(Finding.Kind.values())));
+            // This healthy group has no party, conviction, circuit breaker or warning, so samples of those metrics
+            // follow.
+            assertNamesAreReal(scraped + "\n" + MetricsReferenceTest.scrapeOfAReplica()
+                    + MetricsReferenceTest.scrapeOfTheServices());
 
             int leader = (int) metrics.level(ReplicaMetrics.Level.LEADER);
             assertEquals(0, metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS));
@@ -171,27 +146,6 @@ class RunningGroupIT {
                 .results()
                 .map(match -> match.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** This healthy group has one owner, so the test announces a party, a conviction and breakers to the meters. */
-    private static String scrapeOfAParty(ReplicaMetrics metrics) {
-        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        new ReplicaMeters(Reflection.newProxy(ReplicaMetrics.class, (proxy, method, arguments) -> {
-                    if (method.getName().equals("listen")) {
-                        ((ReplicaMetrics.MetricsListener) arguments[0]).partyKnown("acme");
-                        method.invoke(metrics, arguments);
-                        ((ReplicaMetrics.MetricsListener) arguments[0])
-                                .faultRecordKnown(new FaultRecord(List.of(), List.of(CONVICTION), 1));
-                        Breaker breaker = new Breaker(7, "shop", "Buy", Optional.empty());
-                        ((ReplicaMetrics.MetricsListener) arguments[0])
-                                .breakersKnown(
-                                        new BreakerStatus(List.of(breaker), Optional.of(breaker), List.of(breaker)));
-                        return null;
-                    }
-                    return method.invoke(metrics, arguments);
-                }))
-                .bindTo(registry);
-        return "\n" + registry.scrape();
     }
 
     private static void assertNamesAreReal(String scraped) throws IOException {
