@@ -64,7 +64,7 @@ public enum CoreStatus implements Status {
     NOT_READABLE(15),
     /**
      * The command or query exceeds the work that one client may cause in a batch: 2,097,152 steps, or about 10,000 small
-     * writes. Split it into chunks: see docs/how-to/use-timers.md#bulk-work-imports-mass-deletions-and-nightly-jobs.
+     * writes. Split it into chunks: see docs/how-to/run-bulk-jobs.md.
      */
     TOO_MUCH_WORK(16),
     /** The operation is administrative, and the caller's key is not part of the group's current authority. */
@@ -156,7 +156,7 @@ public enum CoreStatus implements Status {
      * The handler was not run, because it has hung or exhausted the heap or the stack before, perhaps in this very request.
      * An exception of a {@link DatabaseStateMachine} at every replica counts too. The request has changed nothing, and the
      * result names the handler. A retry fails too, until the service's next version or the group's authority lifts this circuit
-     * breaker. See docs/how-to/release-a-change.md#when-a-handler-hangs-or-exhausts-the-heap.
+     * breaker. See docs/how-to/handle-an-incident.md#when-a-handler-hangs-or-exhausts-the-heap.
      */
     CIRCUIT_BREAKER_OPEN(52);
 

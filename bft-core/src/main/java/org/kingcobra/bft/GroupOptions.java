@@ -482,7 +482,7 @@ public final class GroupOptions {
          *
          * <p>The time on which the replicas agree never moves backward, so a jump caused by a wrong clock cannot be
          * undone. A replica therefore reports its clock only up to 21 days ({@link #CLOCK_JUMP_DAYS_MAX}) after that agreed
-         * time or the time set here. See docs/how-to/monitor.md#handle-clock-skew-and-long-downtime.
+         * time or the time set here. See docs/how-to/handle-an-incident.md#handle-clock-skew-and-long-downtime.
          *
          * @param time the current date, not before 1970. Obtain it from a person, because reading the clock would
          *     defeat the check for a wrong clock

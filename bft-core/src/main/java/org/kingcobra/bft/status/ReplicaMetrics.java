@@ -102,13 +102,13 @@ public interface ReplicaMetrics {
         /**
          * The replica's checkpoint gets no quorum because the states differ, or more than f voters have other results for
          * the same batches. Only replicas on the network compare results between checkpoints. See
-         * docs/how-to/recover.md#repair-diverged-replicas-a-split.
+         * docs/how-to/handle-an-incident.md#repair-diverged-replicas-a-split.
          */
         SPLIT,
         /**
          * The replica has voted for a circuit breaker, and does not execute that batch until all voters agree, f+1 have
          * finished the batch, or the authority decides. Start the other voters, or see
-         * docs/how-to/release-a-change.md#decide-without-all-voters.
+         * docs/how-to/handle-an-incident.md#decide-without-all-voters.
          */
         AWAITING_BREAKER,
         /** The replica has not heard from a quorum for five seconds. Run {@code kingcobra status}. */
@@ -126,7 +126,7 @@ public interface ReplicaMetrics {
         NOT_VOTING,
         /**
          * The replica votes, but withholds its clock reading, which is over 21 days ahead of agreed time. See
-         * docs/how-to/monitor.md#handle-clock-skew-and-long-downtime.
+         * docs/how-to/handle-an-incident.md#handle-clock-skew-and-long-downtime.
          */
         CLOCK_AHEAD,
         /** The replica votes or stands by, and executes what the group decides. */

@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.text.ByteOrderMark;
 import org.kingcobra.bft.time.CausalGraph.Edge;
 
 /**
- * Reads and writes the three text files of EventNet (docs/how-to/analyze-payments.md#order-events-by-causality). Parsers accept any text and skip blank lines.
+ * Reads and writes the three text files of EventNet (docs/how-to/order-events.md). Parsers accept any text and skip blank lines.
  *
  * <ul>
  *   <li>vertices: {@code event - a,b,c - (a,b)#(b,c)}

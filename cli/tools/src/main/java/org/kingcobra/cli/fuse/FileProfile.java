@@ -91,7 +91,7 @@ final class FileProfile implements ReadingsFile.Sink {
         }
         if (profile.isMalformed()) {
             report.accept(file.name() + ": malformed readings count as missing; see --missing, the options for columns,"
-                    + " and docs/how-to/fuse-sensors.md#input-tables");
+                    + " and docs/reference/input-tables.md");
         }
         UsageException.check(
                 profile.silent().size() != profile.sensors.size(), "there is no reading in " + file.name());
