@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.LoopbackPorts;
 import org.kingcobra.bft.Client;
@@ -38,12 +39,21 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
 
     /** The first replica has options of its own, such as a history folder. */
     public TlsGroup(GroupSpec spec, Path folder, ReplicaOptions ofFirstReplica, Mount... mounts) {
+        this(spec, addresses -> openGroup(folder, addresses), ofFirstReplica, mounts);
+    }
+
+    /** @param founder creates the group with the given addresses, and saves the keys of its replicas */
+    public TlsGroup(
+            GroupSpec spec,
+            Function<List<Address>, GroupConfig> founder,
+            ReplicaOptions ofFirstReplica,
+            Mount... mounts) {
         this.ofFirstReplica = ofFirstReplica;
         int n = spec.replicas();
         List<Integer> ports = LoopbackPorts.free(2 * n);
         this.mounts = mounts;
-        this.config = openGroup(
-                folder, ports.subList(0, n).stream().map(TlsGroup::address).toList());
+        this.config = founder.apply(
+                ports.subList(0, n).stream().map(TlsGroup::address).toList());
         this.durability = spec.isSynced() ? Durability.DURABLE : Durability.ASYNC;
         this.relay = spec.linkMillis() == 0 ? Optional.empty() : Optional.of(new DelayRelay(spec.linkMillis()));
         this.listening = relay.isPresent() ? ports.subList(n, 2 * n) : ports.subList(0, n);

@@ -43,6 +43,10 @@ public final class Failures {
         }
     }
 
+    static boolean isTimeout(Throwable thrown) {
+        return Throwables.getCausalChain(thrown).stream().anyMatch(cause -> endingOf(cause) == Ending.TIMEOUT);
+    }
+
     private static Ending endingOf(Throwable thrown) {
         if (thrown instanceof IndeterminateOutcomeException
                 || thrown instanceof NotSentException

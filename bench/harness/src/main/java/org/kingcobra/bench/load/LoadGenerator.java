@@ -12,18 +12,25 @@ import java.util.OptionalDouble;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.kingcobra.bench.load.internal.ExecutionTotals;
 import org.kingcobra.bench.load.internal.OpenLoop;
 import org.kingcobra.bench.load.internal.Pacer;
+import org.kingcobra.bench.load.internal.RateStep;
 import org.kingcobra.bench.load.internal.RateSweep;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.testing.NamedClients;
+import org.kingcobra.bft.testing.RunningConsortium;
 
 /**
  * Measures the throughput and latency of an operation, at a fixed arrival rate or at rising rates.
  *
  * <pre>{@code
- * LoadGenerator load = LoadGenerator.of(() -> client.call(new Offer("Hamlet", 1)));
- * System.out.println(load.run(200));
+ * LoadGenerator load = LoadGenerator.of(client, each -> each.call(new Offer("Hamlet", 1))).withCostsFrom(group);
+ * System.out.println(load.run(200).report());
  * load.sweep().forEach(System.out::println);
  * }</pre>
  *
@@ -48,14 +55,17 @@ public final class LoadGenerator {
 
     private static final int SWEEP_WARMUP_PER_SECOND = 50_000;
 
-    private final Runnable operation;
+    /** The operation, and the probes that explain its result. */
+    private record Subject(Runnable operation, CallProbe calls, ExecutionTotals.Source replicas) {}
+
+    private final Subject subject;
     private final Duration warmup;
     private final Duration duration;
     private final Duration timeout;
     private final int concurrency;
 
-    private LoadGenerator(Runnable operation, Duration warmup, Duration duration, Duration timeout, int concurrency) {
-        this.operation = requireNonNull(operation);
+    private LoadGenerator(Subject subject, Duration warmup, Duration duration, Duration timeout, int concurrency) {
+        this.subject = subject;
         this.warmup = warmup;
         this.duration = duration;
         this.timeout = timeout;
@@ -63,15 +73,80 @@ public final class LoadGenerator {
     }
 
     /**
-     * Creates a generator with the default settings.
+     * Creates a generator for any code, such as a call over HTTP. Its results lack the latency of each type of request.
      *
      * @param operation what one user does. It must be thread-safe, and must wait for its answers. It fails by throwing,
      *     which the result counts and which does not end the measurement
      * @return a generator that has not sent anything yet
      */
     public static LoadGenerator of(Runnable operation) {
+        return probing(operation, new CallProbe(), ExecutionTotals.Source.NONE);
+    }
+
+    /**
+     * Creates a generator that also measures each type of request.
+     *
+     * @param client the client that carries the load
+     * @param operation as for {@link #of(Runnable)}. It must call through the client that it receives
+     * @return a generator that has not sent anything yet
+     */
+    public static LoadGenerator of(Client client, Consumer<? super Client> operation) {
+        requireNonNull(operation);
+        CallProbe calls = new CallProbe();
+        Client observed = calls.observe(client);
+        return probing(() -> operation.accept(observed), calls, ExecutionTotals.Source.NONE);
+    }
+
+    /**
+     * Creates a generator for an operation that acts in several roles. It measures each type of request.
+     *
+     * @param clients the clients of those roles. For a {@link RunningConsortium}, the results also have the
+     *     {@linkplain #withCostsFrom costs}
+     * @param operation as for {@link #of(Runnable)}. It must call through the clients that it receives
+     * @return a generator that has not sent anything yet
+     */
+    public static LoadGenerator of(NamedClients clients, Consumer<? super NamedClients> operation) {
+        requireNonNull(operation);
+        CallProbe calls = new CallProbe();
+        NamedClients observed = calls.observe(clients);
+        LoadGenerator generator = probing(() -> operation.accept(observed), calls, ExecutionTotals.Source.NONE);
+        return clients instanceof RunningConsortium running ? generator.withCostsFrom(running.group()) : generator;
+    }
+
+    /**
+     * Creates a generator with the default settings.
+     *
+     * @param operation as for {@link #of(Runnable)}
+     * @param calls observes the operation's clients
+     * @param replicas reports what the replicas execute
+     * @return a generator that has not sent anything yet
+     * @hidden because the parameter types are internal
+     */
+    @API(status = API.Status.INTERNAL)
+    @SuppressWarnings("InvalidBlockTag") // Javadoc allows this tag on a method.
+    public static LoadGenerator probing(Runnable operation, CallProbe calls, ExecutionTotals.Source replicas) {
         return new LoadGenerator(
-                operation, Duration.ofSeconds(30), Duration.ofSeconds(10), ClientOptions.DEFAULT.timeout(), 1_024);
+                new Subject(requireNonNull(operation), calls, replicas),
+                Duration.ofSeconds(30),
+                Duration.ofSeconds(10),
+                ClientOptions.DEFAULT.timeout(),
+                1_024);
+    }
+
+    /**
+     * Adds the metered steps, the stored bytes and the execution time of each type of request to the results. The replicas measure
+     * these beside their work, so their answers and their state stay the same.
+     *
+     * @param group the embedded group that the operation calls
+     * @return a copy with this setting
+     * @throws IllegalStateException if the group uses the {@code bftsmart} engine
+     */
+    public LoadGenerator withCostsFrom(ReplicaGroup group) {
+        ReplicaCosts costs = new ReplicaCosts(group.configurations().newest().voters().stream()
+                .map(group::metrics)
+                .toList());
+        return new LoadGenerator(
+                new Subject(subject.operation(), subject.calls(), costs), warmup, duration, timeout, concurrency);
     }
 
     /**
@@ -83,7 +158,7 @@ public final class LoadGenerator {
      */
     public LoadGenerator withWarmup(Duration warmup) {
         checkArgument(!warmup.isNegative(), "expected a warm-up of at least 0, got %s", warmup);
-        return new LoadGenerator(operation, warmup, duration, timeout, concurrency);
+        return new LoadGenerator(subject, warmup, duration, timeout, concurrency);
     }
 
     /**
@@ -95,7 +170,7 @@ public final class LoadGenerator {
      */
     public LoadGenerator withDuration(Duration duration) {
         checkArgument(duration.toMillis() > 0, "expected a duration of at least 1 ms, got %s", duration);
-        return new LoadGenerator(operation, warmup, duration, timeout, concurrency);
+        return new LoadGenerator(subject, warmup, duration, timeout, concurrency);
     }
 
     /**
@@ -111,7 +186,7 @@ public final class LoadGenerator {
                 timeout.toDays() == 0 && timeout.toMillis() > 0,
                 "expected a timeout of at least 1 ms and below 24 h, got %s",
                 timeout);
-        return new LoadGenerator(operation, warmup, duration, timeout, concurrency);
+        return new LoadGenerator(subject, warmup, duration, timeout, concurrency);
     }
 
     /**
@@ -127,7 +202,7 @@ public final class LoadGenerator {
                 "expected a concurrency of 1 to %s, got %s",
                 CONCURRENCY_MAX,
                 concurrency);
-        return new LoadGenerator(operation, warmup, duration, timeout, concurrency);
+        return new LoadGenerator(subject, warmup, duration, timeout, concurrency);
     }
 
     /**
@@ -202,25 +277,29 @@ public final class LoadGenerator {
                 .setNameFormat("load-%d")
                 .build());
         Failures failures = new Failures();
-        Pacer pacer = Pacer.start(plan, threads, (request, onEnd) -> failures.run(operation, onEnd));
+        StepProbes probes = new StepProbes(subject.calls(), subject.replicas());
+        Pacer pacer = Pacer.start(plan, threads, (request, onEnd) -> failures.run(subject.operation(), onEnd));
         Runnable endInterval =
                 () -> monitor.onInterval(plan, pacer.lap(), pacer.elapsedNanos() / 1e9, pacer.inFlight());
-        try {
+        try (probes) {
             while (awaitInterval(pacer, endNanos, deadlineNanos)) {
                 if (monitor.isCancelled()) {
                     pacer.stopArrivals();
                     var _ = pacer.awaitDrained(pacer.elapsedNanos() + INTERVAL_NANOS);
                     break;
                 }
+                probes.sample();
                 endInterval.run();
             }
             double cpuShare = monitor.cpuShare(pacer.elapsedNanos());
-            LoadResult result;
+            RateStep step;
+            List<Failures.Cause> causes;
             synchronized (failures) {
-                result = new LoadResult(pacer.end(cpuShare), failures.causes());
+                step = pacer.end(cpuShare);
+                causes = failures.causes();
             }
             endInterval.run();
-            return result;
+            return new LoadResult(probes.diagnose(step), causes);
         } finally {
             pacer.stopArrivals();
             threads.shutdownNow(); // The interrupt withdraws unfinished calls.

@@ -4,24 +4,34 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import org.apiguardian.api.API;
 import org.kingcobra.bench.load.internal.RateStep;
+import org.kingcobra.bench.load.internal.RequestProfile;
+import org.kingcobra.bench.load.internal.RequestRow;
+import org.kingcobra.bench.load.internal.StepDiagnosis;
 import org.kingcobra.bench.load.internal.Tally.Ending;
+import org.kingcobra.bft.Client;
 
 /** The throughput, latency and failures that a {@link LoadGenerator} has measured at one rate. It is not thread-safe. */
 @API(status = API.Status.STABLE)
 public final class LoadResult {
     private final RateStep step;
+    private final StepDiagnosis diagnosis;
     private final List<Failures.Cause> causes;
 
-    LoadResult(RateStep step, List<Failures.Cause> causes) {
-        this.step = step;
+    LoadResult(StepDiagnosis diagnosis, List<Failures.Cause> causes) {
+        this.step = diagnosis.step();
+        this.diagnosis = diagnosis;
         this.causes = causes;
     }
 
@@ -53,13 +63,54 @@ public final class LoadResult {
      * @throws IllegalStateException if every operation ended with a refusal or an error
      */
     public Duration latency(double percentile) {
+        checkPercentile(percentile);
+        Histogram nanos = step.tally().latency();
+        checkState(nanos.getTotalCount() > 0, "there is no latency, because every operation has failed: %s", causes);
+        return Duration.ofNanos(nanos.getValueAtPercentile(percentile));
+    }
+
+    static void checkPercentile(double percentile) {
         checkArgument(
                 percentile > 1 && percentile <= 100,
                 "expected a percentile above 1 and of at most 100, such as 99.9, got %s",
                 percentile);
-        Histogram nanos = step.tally().latency();
-        checkState(nanos.getTotalCount() > 0, "there is no latency, because every operation has failed: %s", causes);
-        return Duration.ofNanos(nanos.getValueAtPercentile(percentile));
+    }
+
+    /**
+     * Returns the figures of each type of request. A generator knows the calls only if it passes the clients to the operation, as
+     * {@link LoadGenerator#of(Client, Consumer)} does.
+     *
+     * @return an unmodifiable map by the name of the request, with the largest share of the execution time first
+     */
+    public Map<String, RequestStatistics> requests() {
+        RequestProfile profile = diagnosis.profile();
+        Map<String, RequestStatistics> byName = new LinkedHashMap<>();
+        for (RequestRow row : profile.rows()) {
+            byName.put(
+                    row.name(),
+                    new RequestStatistics(
+                            row, Optional.ofNullable(profile.latencies().get(row.name()))));
+        }
+        return Collections.unmodifiableMap(byName);
+    }
+
+    /**
+     * {@return whether the cores of this host were at least 90 % busy} The times then describe the host rather than the service.
+     * A step of less than half a second is too short to tell, and returns false.
+     */
+    public boolean isHostOverloaded() {
+        return diagnosis.isHostOverloaded();
+    }
+
+    /** {@return several lines for people: the result, its cause, and a table of the requests} Their wording may change. */
+    public String report() {
+        List<String> lines = new ArrayList<>(List.of(toString()));
+        lines.addAll(diagnosis.findings());
+        if (!diagnosis.profile().rows().isEmpty()) {
+            lines.add("");
+            lines.addAll(RequestRow.table(diagnosis.profile().rows()));
+        }
+        return String.join("\n", lines);
     }
 
     /**
@@ -90,6 +141,17 @@ public final class LoadResult {
         return step;
     }
 
+    /**
+     * {@return the explanation of the raw measurements}
+     *
+     * @hidden because the return type is internal
+     */
+    @API(status = API.Status.INTERNAL)
+    @SuppressWarnings("InvalidBlockTag") // Javadoc allows this tag on a method.
+    public StepDiagnosis diagnosis() {
+        return diagnosis;
+    }
+
     /** {@return what the operations have thrown} */
     @API(status = API.Status.INTERNAL)
     public List<Failures.Cause> causes() {
@@ -108,7 +170,9 @@ public final class LoadResult {
         return String.format(Locale.ROOT, "%.1f offered/s, %.1f ok/s", offeredPerSecond(), okPerSecond())
                 + (nanos.getTotalCount() == 0 ? "" : latency)
                 + (step.isGeneratorLate() ? " (the generator started operations late)" : "")
-                + (isSaturated() ? ", limit: " + step.bottleneck() : "")
+                + (isSaturated() ? ", limit: " + diagnosis.limit() : "")
+                + diagnosis.cause().map(request -> " (" + request + ")").orElse("")
+                + (isHostOverloaded() ? ", on an overloaded host" : "")
                 + (failures().isEmpty() ? "" : ", failures: " + failures());
     }
 }

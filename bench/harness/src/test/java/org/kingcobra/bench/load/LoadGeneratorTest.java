@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.kingcobra.bench.load.internal.StepDiagnosis;
 import org.kingcobra.bench.load.internal.Tally.Ending;
 import org.kingcobra.bench.load.internal.VirtualLoad;
 import org.kingcobra.bft.CoreStatus;
@@ -61,12 +62,14 @@ class LoadGeneratorTest {
 
     @Test
     void aResultShowsSaturationAndUnansweredOperations() {
-        LoadResult light = new LoadResult(new VirtualLoad().run(100, VirtualLoad.serving(200)), List.of());
+        LoadResult light =
+                new LoadResult(StepDiagnosis.of(new VirtualLoad().run(100, VirtualLoad.serving(200))), List.of());
         assertEquals("100.0 offered/s, 100.0 ok/s, p50 15.0 ms, p99 15.0 ms", light.toString());
         assertEquals(15, light.latency(99).toMillis());
         assertThrows(IllegalArgumentException.class, () -> light.latency(0.99));
 
-        LoadResult stuck = new LoadResult(new VirtualLoad().run(200, VirtualLoad.taking(60_000)), List.of());
+        LoadResult stuck =
+                new LoadResult(StepDiagnosis.of(new VirtualLoad().run(200, VirtualLoad.taking(60_000))), List.of());
         assertTrue(stuck.isSaturated());
         assertEquals(Map.of("unfinished", 1_024L, "unstarted", 976L), stuck.failures());
     }

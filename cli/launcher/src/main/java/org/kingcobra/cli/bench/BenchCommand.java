@@ -36,7 +36,7 @@ import picocli.CommandLine.ParameterException;
         name = "bench",
         description = "Measures the throughput and latency of your own group, or of the library. Use --operation for"
                 + " load testing and capacity planning: it calls your service at a fixed rate, or at rising rates"
-                + " until the group is saturated. Without --operation, it runs the built-in benchmarks, which"
+                + " until the group is saturated, and reports the cost of each request. Without --operation, it runs the built-in benchmarks, which"
                 + " include a comparison with Raft libraries.",
         subcommands = {FaultsCommand.class, YcsbCommand.class, RecordCallsCommand.class, CheckCallsCommand.class},
         footer = {
@@ -46,8 +46,8 @@ import picocli.CommandLine.ParameterException;
             "  kingcobra bench --operation shop.Restocking --service shop.Inventory",
             "  kingcobra bench --only application",
             "",
-            "Standard output is a summary and a table, or one JSON object. docs/how-to/measure.md"
-                    + " describes the procedure, and docs/internals/benchmarks.md explains each row.",
+            "Standard output is a summary and tables, or one JSON object. docs/how-to/measure.md explains the"
+                    + " report of an operation, and docs/internals/benchmarks.md the built-in benchmarks.",
             "",
             "Exit status: 0 on success, 1 if no operation succeeded, 2 for invalid usage, 3 if a group" + " fails."
         })
@@ -140,8 +140,9 @@ public final class BenchCommand extends Subcommand {
                     "either " + first + " for your own operation, or " + name + " for the built-in workloads");
         }
         expect(
-                !given.contains("--service") || !(given.contains("--config") || given.contains("--keys")),
-                "either --service for a temporary group, or --config and --keys for a running one");
+                !load.startsGroup() || !(given.contains("--config") || given.contains("--keys")),
+                "either " + (given.contains("--consortium") ? "--consortium" : "--service")
+                        + " for a temporary group, or --config and --keys for a running one");
         if (quick) {
             load.shorten();
         }

@@ -3,8 +3,10 @@ package org.kingcobra.cli.bench;
 import static java.util.Objects.requireNonNullElse;
 import static org.kingcobra.cli.UsageException.expect;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,8 +33,22 @@ final class LoadOptions {
             paramLabel = "CLASS",
             description = "the operation to measure: " + UserOperation.FORM
                     + ". It runs against the group of --config, or against a temporary group if you pass"
-                    + " --service")
+                    + " --service or --consortium")
     String operation = "";
+
+    @Option(
+            names = "--consortium",
+            paramLabel = "CLASS",
+            description = "start a temporary group from the public static ConsortiumSetup field of this class")
+    String consortium = "";
+
+    @Option(
+            names = "--metrics",
+            split = ",",
+            paramLabel = "URL",
+            description = "with --config: read the execution time of each request from the metrics of replicas that you"
+                    + " run, such as http://127.0.0.1:7500/metrics")
+    List<URI> metrics = List.of();
 
     @Option(
             names = "--rate",
@@ -41,7 +57,9 @@ final class LoadOptions {
             description = "the request rate, in operations per second; several rates are measured one after the other")
     List<Double> rates = List.of();
 
-    @Option(names = "--sweep", description = "raise the rate until the group is saturated (default with --service)")
+    @Option(
+            names = "--sweep",
+            description = "raise the rate until the group is saturated (default for a temporary group)")
     private boolean sweep;
 
     @Option(
@@ -87,14 +105,16 @@ final class LoadOptions {
             split = ",",
             paramLabel = "NAME",
             description = "sign requests with the key files NAME.p12 (default: a party's own key, otherwise a"
-                    + " new key for each client)")
+                    + " new key for each client). For a Consumer<NamedClients>, list its roles, each as NAME or ROLE=NAME."
+                    + " In a temporary group, a name is a client of the consortium, or else a new key")
     List<String> signers = List.of();
 
     @Option(
             names = "--clients",
             paramLabel = "N",
             description =
-                    "the number of clients that share the load, each with its own connections (default: one for each key)")
+                    "the number of clients that share the load, each with its own connections (default: one for each key);"
+                            + " for a Consumer<NamedClients>, the number for each role (default: 1)")
     private @Nullable Integer clients;
 
     @Mixin
@@ -134,12 +154,31 @@ final class LoadOptions {
         return requireNonNullElse(warmup, Duration.ofSeconds(30));
     }
 
-    int clients() {
-        return requireNonNullElse(clients, Math.max(1, signers.size()));
+    /** The number of instances of the operation. One that has roles uses all keys, and any other uses one. */
+    int clients(UserOperation loaded) {
+        int least = loaded.hasRoles() ? 1 : Math.max(1, signers.size());
+        int count = requireNonNullElse(clients, least);
+        expect(
+                count >= least && count <= CLIENTS_MAX,
+                "1 to " + CLIENTS_MAX + " --clients, and at least one for each key");
+        return count;
+    }
+
+    /** The name of the key of each role. */
+    Map<String, String> keysByRole() {
+        Map<String, String> keys = new LinkedHashMap<>();
+        for (String signer : signers) {
+            expect(signer.matches("[^=]+(=[^=]+)?"), "--as with NAME or ROLE=NAME, got " + SafeText.of(signer));
+            int equals = signer.indexOf('=');
+            String key = signer.substring(equals + 1);
+            String earlier = keys.put(equals < 0 ? key : signer.substring(0, equals), key);
+            expect(earlier == null || earlier.equals(key), "--as with one key for each role");
+        }
+        return keys;
     }
 
     boolean startsGroup() {
-        return !services.isEmpty();
+        return !services.isEmpty() || !consortium.isEmpty();
     }
 
     void check() {
@@ -157,10 +196,14 @@ final class LoadOptions {
         expect(
                 concurrency >= 1 && concurrency <= LoadGenerator.CONCURRENCY_MAX,
                 "a --concurrency of 1 to " + LoadGenerator.CONCURRENCY_MAX);
-        expect(
-                clients() >= Math.max(1, signers.size()) && clients() <= CLIENTS_MAX,
-                "1 to " + CLIENTS_MAX + " --clients, and at least one for each key");
-        expect(settings.isEmpty() || startsGroup(), "--set only with --service");
+        expect(consortium.isEmpty() || services.isEmpty(), "either --service, or a --consortium that has the services");
+        expect(settings.isEmpty() || !services.isEmpty(), "--set only with --service");
+        expect(metrics.isEmpty() || !startsGroup(), "--metrics only with --config: a temporary group needs none");
+        for (URI url : metrics) {
+            expect(
+                    url.getHost() != null && String.valueOf(url.getScheme()).matches("https?"),
+                    "--metrics with a URL such as http://127.0.0.1:7500/metrics");
+        }
         if (hdrLog != null) {
             OutputFile.check(hdrLog);
         }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import org.kingcobra.bench.load.Failures;
 import org.kingcobra.bench.load.internal.RateStep.Bottleneck;
+import org.kingcobra.bench.load.internal.RequestRow;
 import org.kingcobra.cli.bench.LoadReport.Interval;
 import org.kingcobra.cli.bench.LoadReport.Percentiles;
 import org.kingcobra.cli.bench.LoadReport.Step;
@@ -58,6 +59,9 @@ final class LoadPage {
                 Map.of(),
                 LoadReport.COLUMNS,
                 Lists.transform(report.steps(), Step::cells)));
+        LoadReport.detailed(report.steps()).stream()
+                .filter(step -> !step.requests().isEmpty())
+                .forEach(step -> sections.add(requests(step)));
         List<Failures.Cause> causes = LoadReport.causes(report.steps());
         if (!causes.isEmpty()) {
             sections.add(new HtmlReport.Section(
@@ -71,6 +75,16 @@ final class LoadPage {
                                     List.<Object>of(cause.outcome(), cause.reason(), cause.count(), cause.example()))));
         }
         return HtmlReport.singleColumn(sections, pictures);
+    }
+
+    private static HtmlReport.Section requests(Step step) {
+        return new HtmlReport.Section(
+                LoadReport.requestsTitle(step),
+                "Steps, stored bytes and microseconds are the means of one execution. The last column is the share of all execution time. "
+                        + String.join(" ", RequestRow.refusalLines(step.requests())),
+                Map.of(),
+                RequestRow.COLUMNS,
+                Lists.transform(step.requests(), RequestRow::cells));
     }
 
     private static HtmlReport.Section header(LoadReport report) {

@@ -15,10 +15,14 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.load.Failures;
+import org.kingcobra.bench.load.internal.HostLoad;
 import org.kingcobra.bench.load.internal.RateStep;
 import org.kingcobra.bench.load.internal.RateStep.Bottleneck;
+import org.kingcobra.bench.load.internal.RequestRow;
+import org.kingcobra.bench.load.internal.StepDiagnosis;
 import org.kingcobra.bench.load.internal.Tally;
 import org.kingcobra.bench.load.internal.Tally.Ending;
 import org.kingcobra.bench.report.Machine;
@@ -29,7 +33,7 @@ import org.kingcobra.cli.TextColumns;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.picture.HtmlReport;
 
-/** The result of a {@link LoadRun}. Its components are the fields of the JSON (docs/internals/benchmarks.md). */
+/** The result of a {@link LoadRun}. Its components are the fields of the JSON (docs/how-to/measure.md). */
 record LoadReport(
         String schema,
         int version,
@@ -66,14 +70,14 @@ record LoadReport(
             long warmupMillis,
             long timeoutMillis,
             Instant start) {
-        static Setup of(LoadOptions options, GroupConfig config, Instant start) {
+        static Setup of(LoadOptions options, GroupConfig config, int clients, Instant start) {
             return new Setup(
                     options.operation,
                     config.genesis().groupId(),
                     config.chain().newest().size().n(),
                     config.addresses().values().stream()
                             .anyMatch(address -> address.host().matches("localhost|127\\..*|\\[?::1]?")),
-                    options.clients(),
+                    clients,
                     options.concurrency,
                     options.warmup().toMillis(),
                     options.timeout.toMillis(),
@@ -127,8 +131,14 @@ record LoadReport(
             Optional<Percentiles> latencyMillis,
             Bottleneck limit,
             Generator generator,
-            List<Failures.Cause> failures) {
-        static Step of(RateStep step, List<Failures.Cause> failures) {
+            List<Failures.Cause> failures,
+            Optional<String> cause,
+            List<String> findings,
+            OptionalDouble executingShare,
+            Optional<HostLoad> host,
+            List<RequestRow> requests) {
+        static Step of(StepDiagnosis diagnosis, List<Failures.Cause> failures) {
+            RateStep step = diagnosis.step();
             double cpuShare = step.generator().cpuShare();
             Generator generator = new Generator(
                     step.generator().lag().getValueAtPercentile(99) / 1e6,
@@ -140,9 +150,14 @@ record LoadReport(
                     step.seconds(),
                     Counts.of(step.tally()),
                     Percentiles.of(step.tally().latency()),
-                    step.bottleneck(),
+                    diagnosis.limit(),
                     generator,
-                    failures);
+                    failures,
+                    diagnosis.cause(),
+                    diagnosis.findings(),
+                    diagnosis.profile().busyShare(),
+                    diagnosis.host(),
+                    diagnosis.profile().rows());
         }
 
         boolean hasSuccess() {
@@ -172,9 +187,7 @@ record LoadReport(
 
     static LoadReport of(
             Setup setup, Machine machine, boolean interrupted, List<Step> steps, List<Interval> intervals) {
-        Optional<Step> best = steps.stream()
-                .filter(step -> step.limit() == Bottleneck.NONE && step.hasSuccess())
-                .max(Comparator.comparingDouble(Step::okPerSecond));
+        Optional<Step> best = best(steps);
         List<String> summary = new ArrayList<>();
         if (interrupted) {
             summary.add("The run was interrupted, so its last step is incomplete.");
@@ -188,13 +201,8 @@ record LoadReport(
                                 number(step.okPerSecond()),
                                 number(step.latencyMillis().orElseThrow().p50()),
                                 number(step.latencyMillis().orElseThrow().p99()))));
-        steps.stream()
-                .filter(step -> step.limit() != Bottleneck.NONE
-                        && step.offeredPerSecond()
-                                > best.map(Step::offeredPerSecond).orElse(0.0))
-                .filter(step -> step.latencyMillis().isPresent())
-                .min(Comparator.comparingDouble(Step::offeredPerSecond))
-                .ifPresent(step -> summary.add(explainLimit(step, setup)));
+        firstTooHigh(steps).ifPresent(step -> summary.add(explainLimit(step, setup)));
+        summary.addAll(detailed(steps).getLast().findings());
         summary.addAll(caveats(setup, steps));
         return new LoadReport(
                 "kingcobra.load",
@@ -208,12 +216,44 @@ record LoadReport(
                 intervals);
     }
 
+    private static Optional<Step> best(List<Step> steps) {
+        return steps.stream()
+                .filter(step -> step.limit() == Bottleneck.NONE && step.hasSuccess())
+                .max(Comparator.comparingDouble(Step::okPerSecond));
+    }
+
+    /**
+     * The lowest rate above the best one that was not sustained. A rate near the limit can fail by mere jitter, so a step that shows a
+     * request as the cause comes first. Of two attempts the later counts, because its code was warmer.
+     */
+    private static Optional<Step> firstTooHigh(List<Step> steps) {
+        double sustained = best(steps).map(Step::offeredPerSecond).orElse(0.0);
+        return steps.reversed().stream()
+                .filter(step -> step.limit() != Bottleneck.NONE && step.offeredPerSecond() > sustained)
+                .filter(step -> step.latencyMillis().isPresent())
+                .min(Comparator.comparing((Step step) -> step.cause().isEmpty())
+                        .thenComparingDouble(Step::offeredPerSecond));
+    }
+
+    /** The one or two steps whose requests the text and the page show. The summary explains the last of them. */
+    static List<Step> detailed(List<Step> steps) {
+        List<Step> telling = Stream.concat(best(steps).stream(), firstTooHigh(steps).stream())
+                .toList();
+        return telling.isEmpty() ? List.of(steps.getLast()) : telling;
+    }
+
+    static String requestsTitle(Step step) {
+        return "Requests at " + number(step.offeredPerSecond()) + " operations a second"
+                + (step.limit() == Bottleneck.NONE ? "" : " (not sustained)");
+    }
+
     private static String explainLimit(Step step, Setup setup) {
         String reason = switch (step.limit()) {
             case GENERATOR ->
                 "the load generator was the limit, not the group. Give it more cores, or run several generators.";
             case CONCURRENCY -> "--concurrency " + setup.concurrency() + " was the limit, not the group. Raise it.";
-            case GROUP, NONE -> "the group fell behind, and completed " + number(step.okPerSecond()) + " a second.";
+            case GROUP, SERVICE, HOST, NONE ->
+                "the group fell behind, and completed " + number(step.okPerSecond()) + " a second.";
         };
         return "At " + number(step.offeredPerSecond()) + " a second " + reason;
     }
@@ -244,6 +284,10 @@ record LoadReport(
             caveats.add(
                     "Every step was short compared with its latency, so the limit is uncertain. Raise --duration, or try lower rates.");
         }
+        if (steps.stream().allMatch(step -> step.executingShare().isEmpty())) {
+            caveats.add(
+                    "A client cannot see the cost of requests. To see their execution time, pass --metrics for a replica that you run.");
+        }
         if (setup.loopback()) {
             caveats.add("The generator shared its machine with replicas, so they competed for its cores.");
         }
@@ -267,6 +311,13 @@ record LoadReport(
         lines.add("");
         lines.addAll(TextColumns.align(rows, column -> true));
         lines.add("");
+        for (Step step : detailed(steps)) {
+            if (!step.requests().isEmpty()) {
+                lines.add(requestsTitle(step) + ":");
+                RequestRow.table(step.requests()).forEach(line -> lines.add(SafeText.line(line)));
+                lines.add("");
+            }
+        }
         for (Failures.Cause cause : causes(steps)) {
             lines.add(SafeText.line(HtmlReport.cell(cause.count()) + " " + cause.outcome() + ": " + cause.reason()
                     + (cause.example().isEmpty() ? "" : " (" + cause.example() + ")")));

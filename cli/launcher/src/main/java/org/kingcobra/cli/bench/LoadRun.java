@@ -17,9 +17,11 @@ import java.util.OptionalDouble;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bench.load.CallProbe;
 import org.kingcobra.bench.load.LoadGenerator;
 import org.kingcobra.bench.load.LoadMonitor;
 import org.kingcobra.bench.load.LoadResult;
+import org.kingcobra.bench.load.internal.ExecutionTotals;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.load.internal.OpenLoop;
 import org.kingcobra.bench.load.internal.RateStep;
@@ -64,16 +66,21 @@ final class LoadRun {
     int run(boolean json, @Nullable Path html) {
         options.check();
         UserOperation operation = UserOperation.load(options.operation, options.services);
+        int instances = options.clients(operation);
         Machine machine = Machine.here();
         Thread hook = new Thread(this::interrupt, "load-report");
         Runtime.getRuntime().addShutdownHook(hook);
         try (LoadTarget target = new LoadTarget(options, this::notice)) {
             notice(options.startsGroup() ? "starting a temporary group" : "connecting to the group");
             GroupConfig config = target.open();
+            CallProbe calls = new CallProbe();
+            List<?> subjects = operation.hasRoles()
+                    ? target.roles(instances).stream().map(calls::observe).toList()
+                    : target.clients(instances).stream().map(calls::observe).toList();
             List<Runnable> operations =
-                    target.clients().stream().map(operation::prepare).toList();
+                    subjects.stream().map(operation::prepare).toList();
             hasBegun = true;
-            LoadGenerator generator = generator(operations);
+            LoadGenerator generator = generator(operations, calls, target.costs());
             generator.warmUp(options.rates, new StepMonitor(null));
             Instant start = Instant.now();
             boolean isComplete = measure(generator, start);
@@ -81,7 +88,7 @@ final class LoadRun {
                 throw new LoadFailedException("the run ended before anything was measured");
             }
             LoadReport report = LoadReport.of(
-                    LoadReport.Setup.of(options, config, start), machine, isInterrupted, steps, intervals);
+                    LoadReport.Setup.of(options, config, instances, start), machine, isInterrupted, steps, intervals);
             out.append(json ? JsonOutput.of(report) + "\n" : report.text()).flush();
             if (html != null) {
                 OutputFile.write(html, LoadPage.of(report));
@@ -104,12 +111,12 @@ final class LoadRun {
     }
 
     /** The clients take turns. */
-    private LoadGenerator generator(List<Runnable> operations) {
-        AtomicLong calls = new AtomicLong();
+    private LoadGenerator generator(List<Runnable> operations, CallProbe calls, ExecutionTotals.Source costs) {
+        AtomicLong turns = new AtomicLong();
         Runnable inTurn = () -> operations
-                .get(Math.floorMod(calls.getAndIncrement(), operations.size()))
+                .get(Math.floorMod(turns.getAndIncrement(), operations.size()))
                 .run();
-        return LoadGenerator.of(inTurn)
+        return LoadGenerator.probing(inTurn, calls, costs)
                 .withWarmup(options.warmup())
                 .withDuration(options.duration())
                 .withTimeout(options.timeout)
@@ -123,7 +130,7 @@ final class LoadRun {
             for (OptionalDouble rate = nextRate(); rate.isPresent() && !isInterrupted; rate = nextRate()) {
                 LoadResult result = generator.measure(rate.getAsDouble(), new StepMonitor(log));
                 results.add(result.step());
-                steps.add(LoadReport.Step.of(result.step(), result.causes()));
+                steps.add(LoadReport.Step.of(result.diagnosis(), result.causes()));
             }
             return true;
         } catch (IOException e) {

@@ -12,58 +12,71 @@ import org.kingcobra.bench.load.Failures;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.testing.NamedClients;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
 
-/** The class of {@code --operation}. Each client has one instance, which many threads call. */
-record UserOperation(Constructor<?> constructor) {
-    static final String FORM = "a public class that implements Consumer<Client> and calls the service";
+/**
+ * The class of {@code --operation}. Each client has one instance, which many threads call.
+ *
+ * @param hasRoles whether an instance takes {@link NamedClients} instead of one client
+ */
+record UserOperation(Constructor<?> constructor, boolean hasRoles) {
+    static final String FORM =
+            "a public class that implements Consumer<Client>, or Consumer<NamedClients> to act in several roles";
 
     static UserOperation load(String name, ServiceOptions classes) {
         try {
             Class<?> type = classes.loadClass(name);
-            boolean fits = Modifier.isPublic(type.getModifiers())
-                    && Consumer.class.isAssignableFrom(type)
-                    && TypeToken.of(type)
-                            .resolveType(Consumer.class.getTypeParameters()[0])
-                            .getRawType()
-                            .isAssignableFrom(Client.class);
+            boolean hasRoles = !consumes(type, Client.class) && consumes(type, NamedClients.class);
+            Class<?> subject = hasRoles ? NamedClients.class : Client.class;
+            boolean fits = Modifier.isPublic(type.getModifiers()) && consumes(type, subject);
             return Stream.of(type.getConstructors())
                     .filter(each -> fits
                             && (each.getParameterCount() == 0
-                                    || List.of(each.getParameterTypes()).equals(List.of(Client.class))))
+                                    || List.of(each.getParameterTypes()).equals(List.of(subject))))
                     .max(Comparator.comparingInt(Constructor::getParameterCount))
-                    .map(UserOperation::new)
+                    .map(constructor -> new UserOperation(constructor, hasRoles))
                     .orElseThrow(() -> new UsageException("invalid --operation " + name + ": expected " + FORM
-                            + ", with a public constructor that takes a Client or nothing"));
+                            + ", with a public constructor that takes a " + subject.getSimpleName() + " or nothing"));
         } catch (ClassNotFoundException | LinkageError e) {
             throw cannotLoad(name, e);
         }
     }
 
-    private static UsageException cannotLoad(String name, Throwable thrown) {
+    private static boolean consumes(Class<?> type, Class<?> argument) {
+        return Consumer.class.isAssignableFrom(type)
+                && TypeToken.of(type)
+                        .resolveType(Consumer.class.getTypeParameters()[0])
+                        .getRawType()
+                        .isAssignableFrom(argument);
+    }
+
+    static UsageException cannotLoad(String name, Throwable thrown) {
         return new UsageException(
                 "cannot load " + name + ": check the name, and specify its jars or folders with --class-path ("
                         + Throwables.getRootCause(thrown) + ")");
     }
 
-    /** Creates a client's instance and calls it once, so that a class that cannot work fails before the measurement. */
+    /** Creates the instance for a client or a set of roles, and calls it once, so that a class that cannot work fails before the measurement. */
     @SuppressWarnings("unchecked") // load has checked the type
-    Runnable prepare(Client client) {
+    Runnable prepare(Object subject) {
         String name = constructor.getName();
-        Consumer<Client> instance;
+        Consumer<Object> instance;
         try {
-            instance = (Consumer<Client>)
+            instance = (Consumer<Object>)
                     (constructor.getParameterCount() == 0
                             ? constructor.newInstance()
-                            : constructor.newInstance(client));
+                            : constructor.newInstance(subject));
         } catch (ReflectiveOperationException e) {
             throw new UsageException("the constructor of " + name + " has failed: " + Throwables.getRootCause(e));
         }
-        Runnable call = () -> instance.accept(client);
+        Runnable call = () -> instance.accept(subject);
         Throwable failure = Failures.of(call).orElse(null);
         if (failure instanceof LinkageError) {
             throw cannotLoad(name, failure);
+        } else if (failure instanceof UsageException unknownRole) {
+            throw unknownRole;
         } else if (failure instanceof RefusedException refusal
                 && Stream.of(CoreStatus.UNKNOWN_REQUEST, CoreStatus.UNKNOWN_SERVICE, CoreStatus.TYPES_DIFFER)
                         .anyMatch(refusal::is)) {

@@ -76,6 +76,15 @@ class BenchCommandTest {
         "--operation shop.Restocking --rate 5 --hdr-log ., which is a folder",
         "--operation shop.Restocking --rate 5 --config absent.yaml, absent.yaml",
         "--operation org.kingcobra.cli.bench.BenchCommandTest$OfStrings --rate 5, implements Consumer<Client>",
+        "--operation shop.Restocking --consortium java.lang.String, exactly one public static field",
+        "--operation shop.Restocking --consortium Missing, --class-path",
+        "--operation shop.Restocking --consortium X --service shop.Inventory, 'either --service, or a --consortium'",
+        "--operation shop.Restocking --consortium X --config group.yaml, either --consortium for a temporary group",
+        "--operation shop.Restocking --consortium org.kingcobra.cli.bench.LoadRunIT$Kiosks --as bob, some of [alice",
+        "--operation shop.Shopping --rate 5 --as buyer=, NAME or ROLE=NAME",
+        "--operation shop.Shopping --rate 5 --as buyer=a --as buyer=b, one key for each role",
+        "--operation shop.Shopping --rate 5 --metrics localhost:7500, --metrics with a URL",
+        "--operation shop.Shopping --service shop.Inventory --metrics http://127.0.0.1/, --metrics only with --config",
         "--service shop.Inventory --config group.yaml, either --service for a temporary group",
         "--service org.kingcobra.shop.Inventory --only peers, --only for the built-in workloads"
     })

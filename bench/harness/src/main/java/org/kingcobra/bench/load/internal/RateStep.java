@@ -36,6 +36,8 @@ public record RateStep(
     public enum Bottleneck {
         NONE,
         GROUP,
+        SERVICE,
+        HOST,
         GENERATOR,
         CONCURRENCY;
 
@@ -53,10 +55,15 @@ public record RateStep(
         return completedInWindow > 0 && completedInWindow >= Math.floor(SUSTAINED_SHARE * tally.count());
     }
 
+    boolean isGeneratorBusy() {
+        return generator.cpuShare() >= BUSY_CPU_SHARE;
+    }
+
+    /** The limit as far as the generator can tell. {@link StepDiagnosis#limit} refines it. */
     public Bottleneck bottleneck() {
         if (isSustained()) {
             return Bottleneck.NONE;
-        } else if (generator.cpuShare() >= BUSY_CPU_SHARE || isGeneratorLate()) {
+        } else if (isGeneratorBusy() || isGeneratorLate()) {
             return Bottleneck.GENERATOR;
         }
         return generator.lacksSlots() ? Bottleneck.CONCURRENCY : Bottleneck.GROUP;
