@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.HasAnnotations;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.cli.TestedCommands;
 
 /** The cold-chain example works as its tutorial says, and needs only the stable API. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -36,10 +39,12 @@ class ColdChainExampleIT {
 
     private final CompiledExample example;
     private final JavaClasses classes;
+    private final Path classFolder;
 
     ColdChainExampleIT(@TempDir Path folder) throws IOException {
         example = new CompiledExample(EXAMPLE.resolve("src"), folder);
         classes = new ClassFileImporter().importPath(folder);
+        classFolder = folder;
     }
 
     @AfterAll
@@ -100,6 +105,34 @@ class ColdChainExampleIT {
     }
 
     @Test
+    void theLibraryAndTheCommandMeasureTheConsortiumOfTheTests() throws ReflectiveOperationException {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        try {
+            int status = TestedCommands.ALL.run(
+                    new PrintWriter(out, true),
+                    new PrintWriter(err, true),
+                    "bench",
+                    "--class-path=" + classFolder,
+                    "--consortium=com.example.coldchain.Haulage",
+                    "--operation=com.example.coldchain.Shipping",
+                    "--rate=20",
+                    "--duration=200ms",
+                    "--warmup=0");
+            assertEquals(0, status, err::toString);
+        } finally {
+            Thread.currentThread().setContextClassLoader(loader);
+        }
+
+        for (String report : List.of(out.toString(), example.run("com.example.coldchain.Shipping", "PT0.2S"))) {
+            for (String request : List.of("Book", "PickUp", "Deliver", "Claim", "court.Concede")) {
+                assertTrue(report.matches("(?s).*\\n" + request + " +4 +\\S+ +\\S+ +0 +0 +\\d.*"), report);
+            }
+        }
+    }
+
+    @Test
     void theServiceHasAtMost320Lines() throws IOException {
         assertTrue(Files.readAllLines(SERVICE).size() <= 320);
     }
@@ -108,6 +141,7 @@ class ColdChainExampleIT {
     void theTutorialQuotesTheSources() throws IOException {
         String sources = (Files.readString(SERVICE)
                         + Files.readString(TEST)
+                        + Files.readString(TEST.resolveSibling("Haulage.java"))
                         + Files.readString(TEST.resolveSibling("PayoutTest.java")))
                 .replaceAll("\\s", "");
         List<String> blocks = Pattern.compile("(?s)```java\n(.*?)```")

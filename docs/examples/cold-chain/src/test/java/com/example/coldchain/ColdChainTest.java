@@ -2,6 +2,7 @@ package com.example.coldchain;
 
 import static com.example.coldchain.ColdChain.Refusal.*;
 import static com.example.coldchain.ColdChain.Stage.*;
+import static com.example.coldchain.Haulage.FUNDS;
 import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -15,7 +16,6 @@ import org.kingcobra.bft.*;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.*;
-import org.kingcobra.court.testing.SimulatedArbiters;
 import org.kingcobra.fusion.service.*;
 import org.kingcobra.fusion.service.ChannelRules.*;
 import org.kingcobra.fusion.testing.SimulatedSensors;
@@ -25,7 +25,6 @@ import org.kingcobra.sim.service.*;
 
 /** States the rules of the contract. The simulator generates the requests, readings, votes, outages and faults. */
 class ColdChainTest {
-    private static final long FUNDS = 400_000_000_000_000_000L; // A percentage of this amount can overflow.
     private static final Set<Stage> SETTLED = Set.of(PAID, SPLIT, REFUNDED);
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration GRACE = Duration.ofMinutes(15);
@@ -36,11 +35,7 @@ class ColdChainTest {
     @SimTest
     void everyShipmentPaysTheRightLitigant(Sim sim) {
         sim.service(ColdChain::new)
-                .with(Ledger.mount(
-                        LedgerConfiguration.defaults(ServiceSim.operator().id(), 5 * FUNDS)))
-                .with(SimulatedSensors.between(-2, 6).withFaulty(1))
-                .with(SimulatedArbiters.of(7).withFaulty(2).withRules(rules -> rules.withFeePerSeat(0)))
-                .setUpEachClient(client -> new LedgerCommands.MintAmount(FUNDS, client))
+                .with(Haulage.SETUP)
                 .always(ColdChainTest::moneyFollowsTheEvidence)
                 .after(Book.class, ColdChainTest::acceptsExactlyTheValidTerms)
                 .after(
