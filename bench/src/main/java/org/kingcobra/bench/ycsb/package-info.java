@@ -3,7 +3,7 @@
  *
  * <p>Start with {@link KingCobraBinding}, the YCSB database binding, whose reads and scans are linearizable. It calls
  * {@link RecordStore}, a replicated service with YCSB's data model. {@link YcsbJvmMain} runs each system in a
- * separate JVM. See {@code docs/how-to/measure.md}.
+ * separate JVM. See {@code docs/internals/ycsb.md}.
  */
 @NullMarked
 package org.kingcobra.bench.ycsb;

@@ -46,6 +46,7 @@ class ExampleProjectIT {
         String result = project.run("com.example.TicketsBenchmark", "PT0.2S");
         assertTrue(
                 result.startsWith("200.0 offered/s") && result.contains("p99") && !result.contains("failures"), result);
+        assertTrue(result.matches("(?s).*\\nOffer +40 .* 100\\s*"), result);
     }
 
     @Test

@@ -14,8 +14,9 @@ public final class TicketsBenchmark {
         Duration time = args.length == 0 ? Duration.ofSeconds(10) : Duration.parse(args[0]);
         try (ReplicaGroup group = Replicas.embedded(4, Services.mount(Tickets::new));
                 Client client = group.client(Identities.generate())) {
-            LoadGenerator load = LoadGenerator.of(() -> client.call(new Tickets.Offer("Hamlet", 1)));
-            System.out.println(load.withWarmup(time).withDuration(time).run(200));
+            LoadGenerator load = LoadGenerator.of(client, each -> each.call(new Tickets.Offer("Hamlet", 1)));
+            load = load.withCostsFrom(group).withWarmup(time).withDuration(time);
+            IO.println(load.run(200).report());
         }
     }
 }

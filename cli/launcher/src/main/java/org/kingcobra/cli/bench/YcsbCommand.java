@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
                 + " your running group if you pass --config.",
         footer = {
             "",
-            "docs/how-to/measure.md explains the method, and how to use YCSB's own client.",
+            "docs/internals/ycsb.md explains the method, and how to use YCSB's own client.",
             "",
             "Exit status: 0 on success, 2 for invalid usage, 3 if any operation fails."
         })
