@@ -84,7 +84,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
                 .limit(BenchRun.CLIENTS)
                 .map(connect)
                 .toList();
-        Runnable call = EchoService.calling(clients.get(0), payloadBytes);
+        Runnable call = EchoService.calling(clients.getFirst(), payloadBytes);
         MeasuredSystem latency = new MeasuredSystem(
                 prefix + "closed",
                 "closed loop, 1 client, " + payloadBytes + " B, " + durability,

@@ -61,7 +61,7 @@ final class PeerGroup implements MeasuredGroup {
         try {
             Object broker = Class.forName("org.kingcobra.peers.ActiveMqQueue")
                     .getConstructor(Path.class, int.class)
-                    .newInstance(folder, LoopbackPorts.free(1).get(0));
+                    .newInstance(folder, LoopbackPorts.free(1).getFirst());
             return new PeerGroup((Supplier<UnaryOperator<byte[]>>) broker, (AutoCloseable) broker);
         } catch (ReflectiveOperationException e) {
             throw new LoadFailedException("ActiveMQ did not start: " + Throwables.getRootCause(e), e);

@@ -70,7 +70,7 @@ public final class NumberedLoad implements Pipeline.Target {
 
     /** The total according to the group's state. */
     public Total executed() {
-        ByteBuffer total = untyped(clients.get(0))
+        ByteBuffer total = untyped(clients.getFirst())
                 .execute(TAG, ByteString.EMPTY)
                 .orThrow()
                 .result()

@@ -124,7 +124,7 @@ public final class ProcessGroup implements AutoCloseable {
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()))
                     .start();
         } catch (IOException e) {
-            throw new LoadFailedException("cannot start " + command.get(0) + ": " + e, e);
+            throw new LoadFailedException("cannot start " + command.getFirst() + ": " + e, e);
         }
     }
 

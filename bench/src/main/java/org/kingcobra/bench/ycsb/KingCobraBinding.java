@@ -153,10 +153,13 @@ public final class KingCobraBinding extends DB {
                         request.getClass().getSimpleName() + " of " + key + " failed, so the run has no result: "
                                 + e.getMessage(),
                         e);
-            } else if (e instanceof RefusedException refused) {
-                return refused.is(RecordStore.Refusal.RECORD_NOT_FOUND) ? Status.NOT_FOUND : Status.ERROR;
             }
-            return e instanceof IndeterminateOutcomeException ? UNKNOWN_OUTCOME : Status.SERVICE_UNAVAILABLE;
+            return switch (e) {
+                case RefusedException refused when refused.is(RecordStore.Refusal.RECORD_NOT_FOUND) -> Status.NOT_FOUND;
+                case RefusedException _ -> Status.ERROR;
+                case IndeterminateOutcomeException _ -> UNKNOWN_OUTCOME;
+                default -> Status.SERVICE_UNAVAILABLE;
+            };
         }
     }
 

@@ -33,7 +33,7 @@ public final class IdempotencyCosts {
     private IdempotencyCosts() {}
 
     private static ServiceCosts.Asked newIds() {
-        int count = ServiceCosts.timesInAnEnvelope(records(0, 1).get(0).size());
+        int count = ServiceCosts.timesInAnEnvelope(records(0, 1).getFirst().size());
         return new ServiceCosts.Asked(EVE, TAG, records(OLD_IDS, count));
     }
 

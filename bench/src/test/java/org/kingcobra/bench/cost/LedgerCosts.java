@@ -164,7 +164,7 @@ public final class LedgerCosts {
         for (int hop = 0; hop < LedgerQueries.PAGE_PAYMENTS; hop++) {
             replica.execute(EVE, renewal(coins, hop)).orThrow();
         }
-        return coins.get(0);
+        return coins.getFirst();
     }
 
     private static Transfer renewal(List<Coin> coins, int hop) {

@@ -347,7 +347,7 @@ public final class MarketCosts {
     }
 
     static Asked commands(int count, IntFunction<Request<?>> command) {
-        int bytes = payloads(1, command).get(0).size() + 8; // numbers grow
+        int bytes = payloads(1, command).getFirst().size() + 8; // numbers grow
         return new Asked(
                 EVE, NamedRequest.TAG, payloads(Math.min(count, ServiceCosts.timesInAnEnvelope(bytes)), command));
     }

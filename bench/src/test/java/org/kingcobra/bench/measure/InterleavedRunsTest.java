@@ -32,14 +32,14 @@ class InterleavedRunsTest {
     void theWarmUpIsNotCounted() {
         List<BenchRow> rows = InterleavedRuns.run(List.of(system("a", 1)), new WindowPlan(2, 1, 1), text -> {});
         assertEquals(3, turns.size());
-        assertEquals(2, rows.get(0).windows().size());
+        assertEquals(2, rows.getFirst().windows().size());
     }
 
     @Test
     void theLastSystemIsComparedToEachOfTheOthers() {
         List<BenchRow> rows =
                 InterleavedRuns.run(List.of(system("a", 2), system("b", 4), system("c", 8)), PACE, text -> {});
-        assertEquals(List.of(), rows.get(0).ratios());
+        assertEquals(List.of(), rows.getFirst().ratios());
         assertEquals(List.of(), rows.get(1).ratios());
         assertEquals(
                 List.of(new PeerRatio("a", new Spread(4, 4, 4)), new PeerRatio("b", new Spread(2, 2, 2))),

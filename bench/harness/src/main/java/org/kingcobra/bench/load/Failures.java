@@ -48,14 +48,11 @@ public final class Failures {
     }
 
     private static Ending endingOf(Throwable thrown) {
-        if (thrown instanceof IndeterminateOutcomeException
-                || thrown instanceof NotSentException
-                || thrown instanceof TimeoutException) {
-            return Ending.TIMEOUT;
-        }
-        return thrown instanceof RefusedException refusal && !refusal.is(CoreStatus.SERVICE_FAILED)
-                ? Ending.REFUSED
-                : Ending.ERROR;
+        return switch (thrown) {
+            case IndeterminateOutcomeException _, NotSentException _, TimeoutException _ -> Ending.TIMEOUT;
+            case RefusedException refusal when !refusal.is(CoreStatus.SERVICE_FAILED) -> Ending.REFUSED;
+            default -> Ending.ERROR;
+        };
     }
 
     /** Runs an operation. A failure is counted and reported under this object's lock, so that both counts agree. */

@@ -48,7 +48,7 @@ class LoadGeneratorTest {
     void aSweepEndsAfterTwoStepsWithoutSuccess() {
         List<LoadResult> steps = refused.sweep();
         assertEquals(2, steps.size());
-        assertEquals(100, steps.get(0).offeredPerSecond());
+        assertEquals(100, steps.getFirst().offeredPerSecond());
     }
 
     @Test
@@ -104,6 +104,6 @@ class LoadGeneratorTest {
         assertEquals(List.of(Ending.REFUSED, Ending.TIMEOUT, Ending.ERROR, Ending.ERROR), endings);
         assertEquals(
                 new Failures.Cause("refused", "OUT_OF_STOCK", 1, ""),
-                failures.causes().get(0));
+                failures.causes().getFirst());
     }
 }

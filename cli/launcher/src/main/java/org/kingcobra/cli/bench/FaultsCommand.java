@@ -171,6 +171,6 @@ final class FaultsCommand extends Subcommand {
 
     /** By the nearest rank. */
     private static double percentile(double[] sorted, int percent) {
-        return sorted[(sorted.length * percent - 1) / 100];
+        return sorted[Math.ceilDiv(sorted.length * percent, 100) - 1];
     }
 }

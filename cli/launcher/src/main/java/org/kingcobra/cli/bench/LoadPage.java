@@ -134,7 +134,7 @@ final class LoadPage {
     }
 
     private static String overTime(List<Interval> intervals, List<Step> steps) {
-        int merged = (intervals.size() - 1) / TIME_POINTS_MAX + 1;
+        int merged = Math.ceilDiv(intervals.size(), TIME_POINTS_MAX);
         List<Curve> curves = new ArrayList<>();
         for (Line line : LINES) {
             Comparator<Interval> byLatency = Comparator.comparingDouble(each -> line.millis(each.latencyMillis()));

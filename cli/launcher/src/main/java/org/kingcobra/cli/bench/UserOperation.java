@@ -72,16 +72,15 @@ record UserOperation(Constructor<?> constructor, boolean hasRoles) {
             throw new UsageException("the constructor of " + name + " has failed: " + Throwables.getRootCause(e));
         }
         Runnable call = () -> instance.accept(subject);
-        Throwable failure = Failures.of(call).orElse(null);
-        if (failure instanceof LinkageError) {
-            throw cannotLoad(name, failure);
-        } else if (failure instanceof UsageException unknownRole) {
-            throw unknownRole;
-        } else if (failure instanceof RefusedException refusal
-                && Stream.of(CoreStatus.UNKNOWN_REQUEST, CoreStatus.UNKNOWN_SERVICE, CoreStatus.TYPES_DIFFER)
-                        .anyMatch(refusal::is)) {
-            throw new UsageException(name + " does not fit the group's services (" + refusal.getMessage()
-                    + "): check --config, --service and --class-path");
+        switch (Failures.of(call).orElse(null)) {
+            case LinkageError error -> throw cannotLoad(name, error);
+            case UsageException unknownRole -> throw unknownRole;
+            case RefusedException refusal
+            when Stream.of(CoreStatus.UNKNOWN_REQUEST, CoreStatus.UNKNOWN_SERVICE, CoreStatus.TYPES_DIFFER)
+                    .anyMatch(refusal::is) ->
+                throw new UsageException(name + " does not fit the group's services (" + refusal.getMessage()
+                        + "): check --config, --service and --class-path");
+            case null, default -> {}
         }
         return call;
     }

@@ -43,7 +43,7 @@ class ComparisonIT {
         Path page = folder.resolve("bench.html");
         bench(ExitCode.OK, "--payload=16", "--only=kingcobra-tls-1,kingcobra-crash", "--html=" + page);
         List<String> lines = out.toString().lines().toList();
-        assertTrue(lines.get(0).startsWith("One client waits "), out::toString);
+        assertTrue(lines.getFirst().startsWith("One client waits "), out::toString);
         assertTrue(lines.get(1).startsWith("A crashed leader costs a pause of "), out::toString);
         expectOutput("  floor ");
         assertTrue(Files.readString(page).contains("Throughput against latency"));

@@ -94,7 +94,7 @@ class LoadReportTest {
                 false,
                 Lists.transform(steps, step -> LoadReport.Step.of(StepDiagnosis.of(step), List.of())),
                 List.of(
-                        LoadReport.Interval.of(1, 10, steps.get(0).tally()),
+                        LoadReport.Interval.of(1, 10, steps.getFirst().tally()),
                         LoadReport.Interval.of(2, 11, new Tally())));
         for (String output : List.of(report.text(), JsonOutput.of(report), LoadPage.of(report))) {
             assertTrue(output.contains("sustained 100 operations a second, with a median latency of 15 ms"), output);
