@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -11,10 +12,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.testing.NamedClients;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.court.Court;
@@ -24,6 +27,7 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Judge;
 
 /**
@@ -231,6 +235,19 @@ public final class SimulatedArbiters implements SimulatedParticipants {
             turn.send(open.matter().claimant(), new CourtCommands.Concede(open.number()));
             turn.send(open.matter().accused(), new CourtCommands.Concede(open.number()));
         }
+    }
+
+    /** In real time, the honest arbiters follow the judge, or else uphold every claim. The faulty ones vote against them. */
+    @Override
+    public Client.Subscription start(NamedClients clients) {
+        Judge honest = judge.orElse(_ -> Vote.UPHOLD);
+        Judge opposed = matter -> honest.judge(matter) == Vote.UPHOLD ? Vote.REJECT : Vote.UPHOLD;
+        List<Client.Subscription> running = new ArrayList<>();
+        for (String name : keyNames()) {
+            Judge own = running.size() < keys().size() - faulty ? honest : opposed;
+            running.add(new Arbiter(clients.client(name), clients.identity(name), own).start());
+        }
+        return () -> running.forEach(Client.Subscription::close);
     }
 
     private static List<CourtCase> openCases(Turn turn) {

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.testing.NamedClients;
 import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
@@ -23,6 +25,7 @@ import org.kingcobra.market.MessagingCommands.ListLeasedItems;
 import org.kingcobra.market.MessagingCommands.LookUpQueue;
 import org.kingcobra.market.MessagingCommands.RetryItems;
 import org.kingcobra.market.MessagingCommands.Right;
+import org.kingcobra.market.typed.Worker;
 
 /**
  * The market with a simulated worker for a service's {@link org.kingcobra.market.Jobs}, for {@code @SimTest} and jqwik.
@@ -47,12 +50,14 @@ public final class SimulatedWorker<J> implements SimulatedParticipants {
     private static final Duration LEASE = Duration.ofMinutes(10);
 
     private final String queue;
+    private final Class<J> type;
     private final RecordCodec<J> codec;
     private final ClientId worker;
     private final Function<? super J, Command<?>> answers;
 
     private SimulatedWorker(String queue, Class<J> type, ClientId worker, Function<? super J, Command<?>> answers) {
         this.queue = new LookUpQueue(queue).queue();
+        this.type = type;
         this.codec = RecordCodec.of(type);
         this.worker = worker;
         this.answers = answers;
@@ -103,6 +108,17 @@ public final class SimulatedWorker<J> implements SimulatedParticipants {
         turn.send(worker, new JoinAsConsumer(codec.name(), Right.CLAIM, codec.hashes()));
         turn.send(worker, new ClaimItems(queue, JOBS_PER_TURN, LEASE));
         return Optional.of(turn.now());
+    }
+
+    /** In real time, a {@link Worker} answers every job. */
+    @Override
+    public Client.Subscription start(NamedClients clients) {
+        String name = clients.names().stream()
+                .filter(each -> clients.identity(each).id().equals(worker))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("the worker of " + queue
+                        + " is no client of the consortium: pass an id from ConsortiumSetup.id"));
+        return Worker.start(clients.client(name), type, answers::apply)::close;
     }
 
     private void failForGood(long number, Turn turn) {

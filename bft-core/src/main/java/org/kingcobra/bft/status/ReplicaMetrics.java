@@ -202,6 +202,9 @@ public interface ReplicaMetrics {
     interface RequestRecorder {
         /** Reports one execution, with its duration in nanoseconds. A replay of the replica's own log is not reported. */
         void record(RequestOutcome outcome, long nanos);
+
+        /** Reports the metered steps of that execution, and the bytes by which it has grown the state, if a listener wants costs. */
+        default void recordCost(long steps, long storedBytes) {}
     }
 
     /** Receives measurements. The replica's threads call it, so it must neither block nor throw. */
@@ -215,6 +218,11 @@ public interface ReplicaMetrics {
         /** Is called once for each type of request, at its first execution. The names come from the services, never from a client. */
         default RequestRecorder requestKnown(RequestKind kind, String service, String request) {
             return (outcome, nanos) -> {};
+        }
+
+        /** Whether the replica should measure for {@link RequestRecorder#recordCost} now. It asks before each request. */
+        default boolean wantsCosts() {
+            return false;
         }
 
         /** Reports the duration of one phase, in microseconds. */

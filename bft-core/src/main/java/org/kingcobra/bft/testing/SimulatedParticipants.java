@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
@@ -90,4 +91,15 @@ public interface SimulatedParticipants {
      * @param turn the group's state, and the means to send commands. Send none if nothing waits, so that the run can end
      */
     default void finish(Turn turn) {}
+
+    /**
+     * Starts these participants in a group that runs in real time, after the set-up of a {@link ConsortiumSetup}. The simulator
+     * never calls this method. By default the participants do nothing, and the test or benchmark uses their keys.
+     *
+     * @param clients the consortium's clients, which include one for each of the {@link #keyNames}
+     * @return a handle that stops the participants
+     */
+    default Client.Subscription start(NamedClients clients) {
+        return () -> {};
+    }
 }

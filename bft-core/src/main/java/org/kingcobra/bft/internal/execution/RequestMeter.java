@@ -7,6 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.session.EnvelopeExecution;
+import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.status.ReplicaMetrics.MetricsListener;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestRecorder;
@@ -36,6 +37,10 @@ public final class RequestMeter {
     private String service = UNKNOWN;
     private String request = UNKNOWN;
     private @Nullable Reply forwarded;
+    private boolean measuresCosts;
+    private long steps;
+    private long bytesBefore;
+    private @Nullable StorageBudget storage;
 
     /** @param listeners a list that only grows. While it is empty, nothing is measured */
     public RequestMeter(PartyTimeMeter time, List<MetricsListener> listeners) {
@@ -64,8 +69,34 @@ public final class RequestMeter {
         if (isOpen) {
             hasFailed = false;
             name(newKind, UNKNOWN, UNKNOWN);
+            steps = 0;
+            storage = null;
+            measuresCosts = areCostsWanted();
             time.beginLap();
         }
+    }
+
+    /** As {@link #begin(RequestKind)}, for a request that may change the stored bytes. */
+    void begin(RequestKind newKind, StorageBudget budget) {
+        begin(newKind);
+        if (isOpen && measuresCosts) {
+            storage = budget;
+            bytesBefore = budget.usedBytes();
+        }
+    }
+
+    private boolean areCostsWanted() {
+        for (int i = 0; i < listeners.size(); i++) {
+            if (listeners.get(i).wantsCosts()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Notes the metered steps of the current request. */
+    public void spent(long ofRequest) {
+        steps = ofRequest;
     }
 
     /** A forwarded request, such as one with a request id, replaces the name of the one that carries it. */
@@ -98,6 +129,9 @@ public final class RequestMeter {
             long nanos = time.endLap();
             if (!EnvelopeExecution.isPutOff(reply)) {
                 record(hasFailed ? RequestOutcome.FAILED : outcomeWithoutFailure(reply), nanos);
+                if (measuresCosts) {
+                    recordCost();
+                }
             }
         }
         return reply;
@@ -116,6 +150,11 @@ public final class RequestMeter {
             }
             recorders.get(i).record(outcome, nanos);
         }
+    }
+
+    private void recordCost() {
+        long bytes = storage == null ? 0 : storage.usedBytes() - bytesBefore;
+        series().recorders.forEach(recorder -> recorder.recordCost(steps, bytes));
     }
 
     private Series series() {

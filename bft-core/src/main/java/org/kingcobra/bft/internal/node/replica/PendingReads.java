@@ -305,6 +305,7 @@ public final class PendingReads {
         Reply reply = isPermitted
                 ? current.read(request.client(), query.service(), query.payload())
                 : current.refusalOf(request.client());
+        current.meter().spent(isPermitted ? current.readSteps() : 0);
         current.meter().end(reply);
         if (reply.equals(GroupState.DECLINED)) {
             return ReadResponse.declined(at);
