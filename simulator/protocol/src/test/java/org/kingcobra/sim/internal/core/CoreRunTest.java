@@ -16,8 +16,8 @@ import org.kingcobra.sim.scenario.Scenario;
 
 /** The planted bugs show that these schedules can fail. */
 class CoreRunTest {
-    /** It saves several hundred runs. If the generator changes, the search below still finds that refusal. */
-    private static final long SEED_OF_THE_RAREST_REFUSAL = 787;
+    /** These seeds save several hundred runs. If the generator changes, the search below still finds their refusals. */
+    private static final List<Long> SEEDS_OF_RARE_REFUSALS = List.of(173L, 569L, 672L, 787L);
 
     private static SimReport clean(long seed) {
         return clean(Simulation.generate(seed, 4, CoreWorkload.NAME));
@@ -54,7 +54,9 @@ class CoreRunTest {
     void theActorsMeetEveryRefusalAndTheExecutorFollowsTheModel() {
         Set<String> unfired = new TreeSet<>(
                 Stream.of(CoreRefusal.values()).map(CoreRefusal::name).toList());
-        unfired.removeAll(clean(SEED_OF_THE_RAREST_REFUSAL).marks().refusals());
+        for (long seed : SEEDS_OF_RARE_REFUSALS) {
+            unfired.removeAll(clean(seed).marks().refusals());
+        }
         for (long seed = 0; seed < 1_000 && (seed < 50 || !unfired.isEmpty()); seed++) {
             unfired.removeAll(clean(seed).marks().refusals());
         }
