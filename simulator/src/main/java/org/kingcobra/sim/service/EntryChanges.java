@@ -47,7 +47,7 @@ final class EntryChanges {
     private final Map<String, Declaration> oracleCollections;
     private Map<Place, Object> known = Map.of();
 
-    EntryChanges(ServiceSim<?> test, SequenceRun run) {
+    EntryChanges(TestSpec test, SequenceRun run) {
         this.run = run;
         collections = test.text().collectionsOf(test.mount());
         oracleCollections = run.oracleTest().text().collectionsOf(test.mount());

@@ -44,7 +44,7 @@ final class JavaLiterals {
     /** The names under which the harness knows the keys of the test. */
     private final Map<ClientId, String> keyNames = new TreeMap<>();
 
-    JavaLiterals(List<ClientId> clients, ServiceSim<?> test) {
+    JavaLiterals(List<ClientId> clients, TestSpec test) {
         keyNames.put(ServiceWorkload.OPERATOR.id(), "operator");
         for (int party = 0; party < test.partyNames().size(); party++) {
             keyNames.put(ServiceWorkload.authorityKey(party).id(), "party " + party);

@@ -31,7 +31,7 @@ final class Opening {
     }
 
     /** @param quota how many commands each of the honest clients may send */
-    static Opening search(ServiceSim<?> test, int clients, List<Integer> honest, int quota, long seed) {
+    static Opening search(TestSpec test, int clients, List<Integer> honest, int quota, long seed) {
         Workload workload = test.workload();
         WorkflowSearch.Scope scope =
                 new WorkflowSearch.Scope(honest, Optional.of(quota), Set.of(), /* isOpening= */ true);

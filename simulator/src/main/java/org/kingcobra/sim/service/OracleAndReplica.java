@@ -32,7 +32,7 @@ final class OracleAndReplica {
     private static final int BATCHES_PER_STATE_COMPARISON = 64;
 
     private final ServiceOracle oracle;
-    private final IntFunction<ServiceSim<?>> processes;
+    private final IntFunction<TestSpec> processes;
     /** Null until the first start. */
     private @Nullable BatchExecutor replica;
 
@@ -40,7 +40,7 @@ final class OracleAndReplica {
     private boolean hasNewRelease;
 
     /** @param processes gives the test in the classes of each start of the replica, by the number of that start */
-    OracleAndReplica(ServiceOracle oracle, IntFunction<ServiceSim<?>> processes, boolean isUpgraded) {
+    OracleAndReplica(ServiceOracle oracle, IntFunction<TestSpec> processes, boolean isUpgraded) {
         this.oracle = oracle;
         this.processes = processes;
         hasNewRelease = !isUpgraded;
@@ -61,7 +61,7 @@ final class OracleAndReplica {
     }
 
     private BatchExecutor start() {
-        ServiceSim<?> process = processes.apply(starts++);
+        TestSpec process = processes.apply(starts++);
         return oracle.newExecutor(hasNewRelease ? process.mounts() : process.earlierMounts(), LIMITS);
     }
 

@@ -15,12 +15,12 @@ final class ParticipantTurn implements SimulatedParticipants.Turn {
     /** @param sender numbered as in {@link SequenceStep.Send} */
     record Move(int sender, ClientId key, Command<?> command) {}
 
-    private final ServiceSim<?> test;
+    private final TestSpec test;
     private final ServiceView group;
     private final RandomStream random;
     private final List<Move> moves = new ArrayList<>();
 
-    ParticipantTurn(ServiceSim<?> test, ServiceView group, long seed) {
+    ParticipantTurn(TestSpec test, ServiceView group, long seed) {
         this.test = test;
         this.group = group;
         random = RandomStream.named(seed, "turn");

@@ -62,7 +62,7 @@ final class SequenceGenerator {
     /** A timer that is due later stands for "never". */
     private static final long JUMP_MICROS_MAX = 3_650 * ScalarGenerator.DAY_MICROS;
 
-    private final ServiceSim<?> test;
+    private final TestSpec test;
     private final SequenceRun run;
     private final RandomStream random;
     private final RandomStream outages;
@@ -79,7 +79,7 @@ final class SequenceGenerator {
     private Set<FaultKind> faults = Set.of();
 
     /** Continues a run, and knows all answers that it has had. */
-    SequenceGenerator(ServiceSim<?> test, SequenceRun run, long seed) {
+    SequenceGenerator(TestSpec test, SequenceRun run, long seed) {
         this.test = test;
         this.run = run;
         random = RandomStream.named(seed, "steps");
@@ -93,7 +93,7 @@ final class SequenceGenerator {
     }
 
     /** The clients and the length of a test's sequence with this number, from 1. */
-    static Size sizeOf(ServiceSim<?> test, long seed, int number) {
+    static Size sizeOf(TestSpec test, long seed, int number) {
         RandomStream random = RandomStream.named(seed, "size");
         int clients = random.pick(CLIENTS);
         int length = number % LONG_EVERY == 0 ? LONG_LENGTH : random.pick(LENGTHS);
@@ -185,7 +185,7 @@ final class SequenceGenerator {
         return request;
     }
 
-    ServiceSim<?> test() {
+    TestSpec test() {
         return test;
     }
 

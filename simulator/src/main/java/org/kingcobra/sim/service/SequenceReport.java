@@ -34,7 +34,7 @@ final class SequenceReport {
     /** The variables that hold answers, by the id of their step. */
     private final Map<Integer, String> variables = new TreeMap<>();
 
-    SequenceReport(SequenceRun run, ServiceSim<?> test) {
+    SequenceReport(SequenceRun run, TestSpec test) {
         this.run = run;
         text = test.text();
         participants = test.participantNames();

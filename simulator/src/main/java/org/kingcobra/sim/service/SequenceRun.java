@@ -49,7 +49,7 @@ import org.kingcobra.sim.service.SequenceStep.Advance;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Reference;
 import org.kingcobra.sim.service.SequenceStep.Send;
-import org.kingcobra.sim.service.ServiceSim.SetUpRequest;
+import org.kingcobra.sim.service.TestSpec.SetUpRequest;
 
 /**
  * One execution of a command sequence: the set-up, the steps, the remaining timers, and the final checks. It turns each step into
@@ -77,7 +77,7 @@ final class SequenceRun {
     /** Participants that always want to continue at once get this many turns in one step. */
     private static final int TURNS_MAX = 12;
 
-    private final ServiceSim<?> test;
+    private final TestSpec test;
     private final Genesis genesis;
     private final List<Identity> authority;
     private final Parties parties;
@@ -96,7 +96,7 @@ final class SequenceRun {
     private BiConsumer<Identity, RequestedOperation> ordering = this::orderUnsigned;
 
     /** @param test in the classes of the steps' requests */
-    SequenceRun(ServiceSim<?> test, Sequences.Isolation classes, int clientCount) {
+    SequenceRun(TestSpec test, Sequences.Isolation classes, int clientCount) {
         this.test = test;
         List<ClientId> clients = IntStream.range(0, clientCount)
                 .mapToObj(number -> ServiceWorkload.client(number).id())
@@ -213,7 +213,7 @@ final class SequenceRun {
                     finalSteps.add(new Act(0, 0));
                     perform(move);
                 },
-                test.checksAtEnd() ? ServiceOracle.READINGS_MAX : UNCHECKED_READINGS_MAX);
+                test.checks().waitForTimers() ? ServiceOracle.READINGS_MAX : UNCHECKED_READINGS_MAX);
         executors.compareStates();
         return this;
     }
@@ -322,7 +322,7 @@ final class SequenceRun {
     }
 
     /** The test in the classes of the oracle. */
-    ServiceSim<?> oracleTest() {
+    TestSpec oracleTest() {
         return oracle.test();
     }
 

@@ -75,7 +75,7 @@ public final class Sequences {
     /** Random requests, duplicates and outages follow the walks of a run, this many for each client. */
     private static final int REQUESTS_AFTER_WALKS = 2;
 
-    private final ServiceSim<?> test;
+    private final TestSpec test;
     private final Optional<Size> fixedSize;
     private final Isolation classes;
 
@@ -185,7 +185,7 @@ public final class Sequences {
     /** Repeats the requests of a failing schedule as a sequence, if need be with restarts. It is empty if the failure needs more. */
     public Optional<Failure> reproduce(Scenario scenario) {
         List<SequenceStep> steps = new ArrayList<>();
-        Optional<String> symptom = Simulation.run(scenario, new ServiceWorkload(test, steps::add)).violations().stream()
+        Optional<String> symptom = Simulation.run(scenario, new ServiceWorkload(() -> test, steps::add)).violations().stream()
                 .findFirst()
                 .map(SequenceShrinker::symptomOf);
         for (boolean restarts : List.of(false, true)) {

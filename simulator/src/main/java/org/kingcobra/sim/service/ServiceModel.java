@@ -37,12 +37,14 @@ public final class ServiceModel<M> {
     record Checks(Consumer<Call<?, ?>> afterEach, Consumer<ServiceView> always, Consumer<ServiceView> atEnd) {}
 
     private final Supplier<? extends M> initial;
+    private final Runnable onChange;
     private final List<BiConsumer<? super M, Call<?, ?>>> afterEach = new ArrayList<>();
     private final List<BiConsumer<? super M, ServiceView>> always = new ArrayList<>();
     private final List<BiConsumer<? super M, ServiceView>> atEnd = new ArrayList<>();
 
-    ServiceModel(Supplier<? extends M> initial) {
+    ServiceModel(Supplier<? extends M> initial, Runnable onChange) {
         this.initial = initial;
+        this.onChange = onChange;
     }
 
     /**
@@ -73,6 +75,7 @@ public final class ServiceModel<M> {
      */
     public ServiceModel<M> afterEach(BiConsumer<? super M, Call<?, ?>> check) {
         afterEach.add(check);
+        onChange.run();
         return this;
     }
 
@@ -85,6 +88,7 @@ public final class ServiceModel<M> {
      */
     public ServiceModel<M> always(BiConsumer<? super M, ServiceView> check) {
         always.add(check);
+        onChange.run();
         return this;
     }
 
@@ -96,6 +100,7 @@ public final class ServiceModel<M> {
      */
     public ServiceModel<M> atEnd(BiConsumer<? super M, ServiceView> check) {
         atEnd.add(check);
+        onChange.run();
         return this;
     }
 
@@ -103,11 +108,17 @@ public final class ServiceModel<M> {
         return !atEnd.isEmpty();
     }
 
-    Checks begin(TestCost cost) {
-        M model = requireNonNull(initial.get(), "expected a model from its supplier, got null");
-        return new Checks(
-                call -> afterEach.forEach(check -> cost.time("after", () -> check.accept(model, call))),
-                view -> always.forEach(check -> cost.time("always", () -> check.accept(model, view))),
-                view -> atEnd.forEach(check -> cost.time("atEnd", () -> check.accept(model, view))));
+    /** Creates a model for each run, with the checks that are declared now. */
+    Supplier<Checks> checks(TestCost cost) {
+        var ofCalls = List.copyOf(afterEach);
+        var ofStates = List.copyOf(always);
+        var ofEnd = List.copyOf(atEnd);
+        return () -> {
+            M model = requireNonNull(initial.get(), "expected a model from its supplier, got null");
+            return new Checks(
+                    call -> ofCalls.forEach(check -> cost.time("after", () -> check.accept(model, call))),
+                    view -> ofStates.forEach(check -> cost.time("always", () -> check.accept(model, view))),
+                    view -> ofEnd.forEach(check -> cost.time("atEnd", () -> check.accept(model, view))));
+        };
     }
 }

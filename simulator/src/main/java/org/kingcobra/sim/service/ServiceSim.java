@@ -1,8 +1,8 @@
 package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
 import java.time.Duration;
@@ -11,8 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -23,16 +21,14 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
-import org.kingcobra.sim.internal.check.ServiceExceptionCheck;
 import org.kingcobra.sim.service.SequenceStep.Send;
+import org.kingcobra.sim.service.TestSpec.SetUpRequest;
 import org.kingcobra.sim.workload.Workload;
 
 /**
@@ -70,15 +66,6 @@ import org.kingcobra.sim.workload.Workload;
  */
 @API(status = API.Status.STABLE)
 public final class ServiceSim<S> {
-    /** A request of the set-up. Its sender is a number as in {@link Send#client}: the operator, or a party. */
-    record SetUpRequest(int sender, Object request) {
-        RequestedOperation operation() {
-            return ServiceWorkload.operationOf(request);
-        }
-    }
-
-    private static final List<String> DEFAULT_PARTIES = List.of("a", "b", "c", "d");
-
     private final Class<S> type;
     private final Mount mount;
     private final Function<Draw, ?> generator;
@@ -87,19 +74,19 @@ public final class ServiceSim<S> {
     private final List<Mount> participantMounts = new ArrayList<>();
     private final Map<String, Identity> participantKeys = new LinkedHashMap<>();
     private final List<Function<List<ClientId>, List<SetUpRequest>>> setUp = new ArrayList<>();
-    private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
-    private final List<BiConsumer<? super S, ServiceView>> atEnd = new ArrayList<>();
+    private final List<Consumer<ServiceView>> always = new ArrayList<>();
+    private final List<Consumer<ServiceView>> atEnd = new ArrayList<>();
     private final List<Consumer<Call<?, ?>>> afterEach = new ArrayList<>();
     private final List<ServiceModel<?>> models = new ArrayList<>();
     private final List<Class<?>> untested = new ArrayList<>();
     private final List<Class<? extends Throwable>> expected = new ArrayList<>();
     private final Map<Class<?>, List<?>> listedValues = new LinkedHashMap<>();
+    private final TestCost cost = new TestCost();
     private Optional<Mount> earlier = Optional.empty();
-    private List<String> parties = DEFAULT_PARTIES;
-    private TestCost cost = new TestCost(() -> 0);
+    private List<String> parties = TestSpec.DEFAULT_PARTIES;
     private long idleMicros;
-    private boolean isChecked;
-    private @Nullable RecordText text;
+    /** Null until the simulator asks for the settings, and again after each change. */
+    private @Nullable TestSpec spec;
 
     private ServiceSim(Class<S> type, Mount mount, Function<Draw, ?> generator) {
         this.type = type;
@@ -187,7 +174,7 @@ public final class ServiceSim<S> {
         List<String> names = List.copyOf(Lists.asList(first, others));
         var unusedButChecked = ServiceWorkload.authorityOf(names);
         parties = names;
-        return this;
+        return changed();
     }
 
     /**
@@ -198,7 +185,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> withoutParties() {
         parties = List.of();
-        return this;
+        return changed();
     }
 
     /**
@@ -209,9 +196,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> with(Mount... mounts) {
         others.addAll(List.of(mounts));
-        isChecked = false;
-        text = null;
-        return this;
+        return changed();
     }
 
     /**
@@ -233,7 +218,7 @@ public final class ServiceSim<S> {
         participants.add(simulated);
         participantMounts.addAll(simulated.mounts());
         simulated.keyNames().forEach(name -> participantKeys.put(name, ServiceHarness.identity(name)));
-        return with();
+        return changed();
     }
 
     /**
@@ -250,7 +235,7 @@ public final class ServiceSim<S> {
     @SuppressWarnings("varargs") // The list only reads them.
     public final <T> ServiceSim<S> values(Class<T> valueType, T first, T... others) {
         listedValues.put(Primitives.wrap(valueType), List.copyOf(Lists.asList(first, others)));
-        return this;
+        return changed();
     }
 
     /**
@@ -263,7 +248,7 @@ public final class ServiceSim<S> {
     public ServiceSim<S> setUp(Object... requests) {
         List<Object> copy = List.of(requests);
         setUp.add(clients -> sentBy(Send.OPERATOR, copy));
-        return this;
+        return changed();
     }
 
     /**
@@ -280,7 +265,7 @@ public final class ServiceSim<S> {
         var unusedButChecked = numberOf(party);
         List<Object> copy = List.of(requests);
         setUp.add(clients -> sentBy(Send.ofParty(numberOf(party)), copy));
-        return this;
+        return changed();
     }
 
     private int numberOf(String party) {
@@ -307,7 +292,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> setUpEachClient(Function<ClientId, ?> request) {
         setUp.add(clients -> sentBy(Send.OPERATOR, clients.stream().map(request).toList()));
-        return this;
+        return changed();
     }
 
     /**
@@ -321,7 +306,7 @@ public final class ServiceSim<S> {
     public ServiceSim<S> upgradingFrom(Function<Definition, ?> factory) {
         earlier = Optional.of(
                 Services.mount(mount.tag(), mount.name(), factory).withConfiguration(mount.configuration()));
-        return this;
+        return changed();
     }
 
     /**
@@ -342,8 +327,8 @@ public final class ServiceSim<S> {
      * @return this test
      */
     public ServiceSim<S> always(BiConsumer<? super S, ServiceView> check) {
-        always.add(check);
-        return this;
+        always.add(view -> check.accept(view.service(type), view));
+        return changed();
     }
 
     /**
@@ -373,8 +358,8 @@ public final class ServiceSim<S> {
      * @return this test
      */
     public ServiceSim<S> afterEach(Consumer<Call<?, ?>> check) {
-        afterEach.add(call -> cost.time("after", () -> check.accept(call)));
-        return this;
+        afterEach.add(check);
+        return changed();
     }
 
     /**
@@ -396,8 +381,8 @@ public final class ServiceSim<S> {
      * @return this test
      */
     public ServiceSim<S> atEnd(BiConsumer<? super S, ServiceView> check) {
-        atEnd.add(check);
-        return this;
+        atEnd.add(view -> check.accept(view.service(type), view));
+        return changed();
     }
 
     /**
@@ -408,8 +393,9 @@ public final class ServiceSim<S> {
      * @return the object on which to declare the checks that use this model
      */
     public <M> ServiceModel<M> model(Supplier<M> initial) {
-        ServiceModel<M> model = new ServiceModel<>(initial);
+        ServiceModel<M> model = new ServiceModel<>(initial, this::changed);
         models.add(model);
+        changed();
         return model;
     }
 
@@ -424,7 +410,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> untested(Class<?> first, Class<?>... others) {
         Lists.asList(first, others).forEach(this::exempt);
-        return this;
+        return changed();
     }
 
     private void exempt(Class<?> handled) {
@@ -442,7 +428,7 @@ public final class ServiceSim<S> {
     public ServiceSim<S> idleAtEnd(Duration duration) {
         checkArgument(!duration.isNegative(), "expected a duration of at least 0, got %s", duration);
         idleMicros = TimeUnit.MICROSECONDS.convert(duration);
-        return this;
+        return changed();
     }
 
     /**
@@ -453,7 +439,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> expectingException(Class<? extends Throwable> exception) {
         expected.add(exception);
-        return this;
+        return changed();
     }
 
     /**
@@ -463,131 +449,51 @@ public final class ServiceSim<S> {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public Workload workload() {
-        return new ServiceWorkload(this, step -> {});
+        return new ServiceWorkload(this::spec);
     }
 
-    void reportTo(TestCost measured) {
-        cost = measured;
+    private ServiceSim<S> changed() {
+        spec = null;
+        return this;
     }
 
-    TestCost cost() {
-        return cost;
+    private TestSpec spec() {
+        if (spec == null) {
+            ImmutableMap<String, Identity> keys = ImmutableMap.copyOf(participantKeys);
+            spec = new TestSpec(
+                    new TestSpec.Deployment(mounts(), earlier, keys),
+                    generator,
+                    List.copyOf(participants),
+                    keys,
+                    parties,
+                    List.copyOf(setUp),
+                    checks(),
+                    List.copyOf(untested),
+                    List.copyOf(expected),
+                    ImmutableMap.copyOf(listedValues),
+                    idleMicros,
+                    cost);
+        }
+        return spec;
     }
 
-    Mount mount() {
-        return mount;
-    }
-
-    List<Mount> mounts() {
-        return mountsBeside(mount);
-    }
-
-    private List<Mount> mountsBeside(Mount tested) {
-        List<Mount> all = Lists.newArrayList(tested);
+    private List<Mount> mounts() {
+        List<Mount> all = Lists.newArrayList(mount);
         all.addAll(others);
         for (Mount used : participantMounts) {
             if (all.stream().noneMatch(own -> own.tag() == used.tag())) {
                 all.add(used);
             }
         }
-        return List.copyOf(all);
+        return all;
     }
 
-    List<SimulatedParticipants> participants() {
-        return participants;
-    }
-
-    List<String> participantNames() {
-        return List.copyOf(participantKeys.keySet());
-    }
-
-    List<Identity> participantKeys() {
-        return List.copyOf(participantKeys.values());
-    }
-
-    List<ClientId> participantIds() {
-        return Lists.transform(participantKeys(), Identity::id);
-    }
-
-    boolean isUpgraded() {
-        return earlier.isPresent();
-    }
-
-    void checkServices() {
-        if (!isChecked) {
-            Services.checkDeterminism(mounts());
-            isChecked = true;
-        }
-    }
-
-    List<Mount> earlierMounts() {
-        return mountsBeside(earlier.orElse(mount));
-    }
-
-    Map<Class<?>, List<?>> listedValues() {
-        return listedValues;
-    }
-
-    Object generate(Draw draw) {
-        return requireNonNull(generator.apply(draw), "expected a request from the generator, got null");
-    }
-
-    List<SetUpRequest> setUpRequests(List<ClientId> clients) {
-        return setUp.stream().flatMap(step -> step.apply(clients).stream()).toList();
-    }
-
-    void checkAlways(ServiceView view) {
-        always.forEach(check -> cost.time("always", () -> check.accept(view.service(type), view)));
-    }
-
-    List<Consumer<Call<?, ?>>> callChecks() {
-        return afterEach;
-    }
-
-    List<String> partyNames() {
-        return parties;
-    }
-
-    /** The default party names are among the default strings, so they add none. */
-    List<String> furtherTexts() {
-        return parties.equals(DEFAULT_PARTIES) ? List.of() : parties;
-    }
-
-    boolean checksAtEnd() {
-        return !atEnd.isEmpty() || models.stream().anyMatch(ServiceModel::checksAtEnd);
-    }
-
-    List<ServiceModel.Checks> beginModels() {
-        return models.stream().map(model -> model.begin(cost)).toList();
-    }
-
-    /** A listener is known by the simple name of its event, and a command or a timer by the name of its declaration. */
-    Set<String> untestedNames() {
-        Set<String> names = new TreeSet<>(Lists.transform(untested, Class::getSimpleName));
-        for (Declaration declaration : untested.isEmpty() ? List.<Declaration>of() : Services.declarations(mount)) {
-            if (untested.contains(ValueGenerator.classOf(declaration.type().shape()))) {
-                names.add(declaration.name());
-            }
-        }
-        return names;
-    }
-
-    void checkAtEnd(ServiceView view) {
-        atEnd.forEach(check -> cost.time("atEnd", () -> check.accept(view.service(type), view)));
-    }
-
-    long idleMicros() {
-        return idleMicros;
-    }
-
-    boolean expects(Throwable thrown) {
-        return expected.stream().anyMatch(each -> ServiceExceptionCheck.isOf(each, thrown));
-    }
-
-    RecordText text() {
-        if (text == null) {
-            text = new RecordText(mounts(), participantKeys);
-        }
-        return text;
+    private TestSpec.Checks checks() {
+        return new TestSpec.Checks(
+                List.copyOf(always),
+                List.copyOf(afterEach),
+                List.copyOf(atEnd),
+                models.stream().map(model -> model.checks(cost)).toList(),
+                !atEnd.isEmpty() || models.stream().anyMatch(ServiceModel::checksAtEnd));
     }
 }

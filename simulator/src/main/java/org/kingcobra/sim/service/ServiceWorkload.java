@@ -47,9 +47,10 @@ import org.kingcobra.sim.workload.Workload;
  * The clients of a {@link ServiceSim}. Those that generate requests come first. The operator follows them, then the keys
  * of simulated participants, and then those of the authority.
  *
+ * @param settings gives the newest settings of the test
  * @param steps gets all that the oracle executes after the set-up, as the steps of a sequence
  */
-record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) implements Workload {
+record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps) implements Workload {
     static final Identity OPERATOR = Identities.wellKnown("operator");
 
     /** A run takes some seconds of virtual time. Clocks run faster in some, so that timers of minutes or days fire too. */
@@ -66,6 +67,14 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
             .<Supplier<Identity>>mapToObj(number -> Lazy.of(() -> Identities.wellKnown("party " + number)))
             .toList();
 
+    ServiceWorkload(Supplier<TestSpec> settings) {
+        this(settings, _ -> {});
+    }
+
+    TestSpec test() {
+        return settings.get();
+    }
+
     /** A majority of these parties, or one owner if there are none. */
     static Authority authorityOf(List<String> parties) {
         checkArgument(
@@ -80,7 +89,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
                 : new Authority(List.copyOf(names.keySet()), parties.size() / 2 + 1, names);
     }
 
-    static ServiceSim<?> testOf(Workload workload) {
+    static TestSpec testOf(Workload workload) {
         return ((ServiceWorkload) workload).test();
     }
 
@@ -122,7 +131,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
 
     @Override
     public void checkServices() {
-        test.checkServices();
+        test().checkServices();
     }
 
     @Override
@@ -136,37 +145,37 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
         if (client >= firstAuthorityKey(operator)) {
             return Optional.of(authorityKey(client - firstAuthorityKey(operator)));
         } else if (client > operator) {
-            return Optional.of(test.participantKeys().get(client - operator - 1));
+            return Optional.of(test().participantKeys().get(client - operator - 1));
         }
         return Optional.of(client == operator ? OPERATOR : client(client));
     }
 
     private int scriptedClients() {
-        return 1 + test.participantKeys().size() + Math.max(1, test.partyNames().size());
+        return 1 + test().participantKeys().size() + Math.max(1, test().partyNames().size());
     }
 
     private int firstAuthorityKey(int generatingClients) {
-        return generatingClients + 1 + test.participantKeys().size();
+        return generatingClients + 1 + test().participantKeys().size();
     }
 
     @Override
     public Optional<Authority> authority(List<ClientId> clients, RandomStream random) {
-        return Optional.of(authorityOf(test.partyNames()));
+        return Optional.of(authorityOf(test().partyNames()));
     }
 
     @Override
     public boolean isUpgraded() {
-        return test.isUpgraded();
+        return test().isUpgraded();
     }
 
     @Override
     public boolean expects(Throwable thrown) {
-        return test.expects(thrown);
+        return test().expects(thrown);
     }
 
     @Override
     public List<String> commands() {
-        return Services.declarations(test.mount()).stream()
+        return Services.declarations(test().mount()).stream()
                 .filter(declaration -> declaration.kind() == Declaration.Kind.COMMAND)
                 .map(Declaration::name)
                 .toList();
@@ -174,7 +183,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
 
     @Override
     public Optional<OperationText> text() {
-        return Optional.of(test.text());
+        return Optional.of(test().text());
     }
 
     @Override
@@ -190,7 +199,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
         private final ServiceOracle oracle;
         private final ScriptedClient operator = new ScriptedClient();
         private final List<ScriptedClient> participants =
-                test.participantKeys().stream().map(key -> new ScriptedClient()).toList();
+                test().participantKeys().stream().map(key -> new ScriptedClient()).toList();
         private final Map<ClientId, Draw> draws = new TreeMap<>();
         /** By client, the commands that simulated participants send with its key. They go out with its next envelope. */
         private final ListMultimap<Integer, RequestedOperation> lent = LinkedListMultimap.create();
@@ -216,10 +225,10 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
                     setting.genesis(),
                     all.subList(firstAuthorityKey(generated.clients()), all.size()),
                     generated.clients(),
-                    test.participantKeys());
-            oracle = new ServiceOracle(test, setting, clients, parties);
+                    test().participantKeys());
+            oracle = new ServiceOracle(test(), setting, clients, parties);
             oracle.recordTo(steps);
-            context = new GeneratorContext(test, oracle.view(), parties.names(), seed);
+            context = new GeneratorContext(test(), oracle.view(), parties.names(), seed);
             parties.permitClients(this::setUp);
         }
 
@@ -227,11 +236,11 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
         private Opening searchOpening() {
             boolean hasOpening = clockSpeed == 1
                     && honest.size() > 1
-                    && !test.isUpgraded()
+                    && !test().isUpgraded()
                     && commands().size() >= WORKFLOW_COMMANDS_MIN;
             return hasOpening
                     ? Opening.search(
-                            test, generated.clients(), List.copyOf(honest.keySet()), generated.operations(), seed)
+                            test(), generated.clients(), List.copyOf(honest.keySet()), generated.operations(), seed)
                     : new Opening(List.of());
         }
 
@@ -244,7 +253,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
                 sender.send(
                         List.of(step),
                         first -> parties.settle(step, first, last -> {
-                            test.text().ifDone(step, last, context::remember);
+                            test().text().ifDone(step, last, context::remember);
                             setUp();
                         }));
             });
@@ -252,12 +261,12 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
 
         @Override
         public List<Mount> mounts() {
-            return test.mounts();
+            return test().mounts();
         }
 
         @Override
         public List<Mount> earlierMounts() {
-            return test.earlierMounts();
+            return test().earlierMounts();
         }
 
         @Override
@@ -282,9 +291,9 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
          * different turns overtake each other, so all turns have the same seed. Otherwise honest sensors would disagree.
          */
         List<RequestedOperation> act(Draw draw) {
-            for (SimulatedParticipants each : test.participants()) {
+            for (SimulatedParticipants each : test().participants()) {
                 if (movesLeft > 0 && oracle.hasServices() && !oracle.hasFailed() && draw.below(2) == 0) {
-                    ParticipantTurn turn = new ParticipantTurn(test, oracle.view(), seed);
+                    ParticipantTurn turn = new ParticipantTurn(test(), oracle.view(), seed);
                     var unusedAsTheGroupHasItsOwnClock = each.act(turn);
                     turn.moves().forEach(this::send);
                 }
@@ -321,7 +330,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
             Check readAnswers = event -> {
                 if (event instanceof Read read) {
                     Optional.ofNullable(draws.get(read.reader()))
-                            .ifPresent(draw -> test.text().ifDone(read.operation(), read.reply(), draw::remember));
+                            .ifPresent(draw -> test().text().ifDone(read.operation(), read.reply(), draw::remember));
                 }
             };
             return List.of(new OracleCheck(oracle, findings), readAnswers);
@@ -358,7 +367,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
 
         private boolean isQueryNext() {
             if (upcoming == null) {
-                upcoming = test.generate(draw);
+                upcoming = test().generate(draw);
             }
             return upcoming instanceof Query<?>;
         }
@@ -410,9 +419,9 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
             for (Reply reply : replies) {
                 RequestedOperation command = unanswered.remove();
                 run.parties.settle(command, reply, last -> {
-                    test.text().ifDone(command, last, draw::remember);
+                    test().text().ifDone(command, last, draw::remember);
                     if (followsOpening()) {
-                        run.opening.get().answered(test.text().answerPart(command, last));
+                        run.opening.get().answered(test().text().answerPart(command, last));
                         run.honest.values().forEach(Runnable::run);
                     }
                 });

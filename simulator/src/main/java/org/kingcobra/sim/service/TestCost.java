@@ -11,23 +11,21 @@ import org.kingcobra.sim.workload.Workload;
 /** Measures where the test of a typed service spends its time. No run depends on the measurements. */
 @API(status = API.Status.INTERNAL)
 public final class TestCost {
-    private final LongSupplier nanoTime;
-    private final long startNanos;
     /** By the method of {@link ServiceSim} that has declared the checks. */
     private final Map<String, Long> checkNanos = new TreeMap<>();
 
+    private LongSupplier nanoTime = () -> 0;
+    private long startNanos;
     private long requests;
     private long participantRequests;
 
-    TestCost(LongSupplier nanoTime) {
-        this.nanoTime = nanoTime;
-        startNanos = nanoTime.getAsLong();
-    }
+    TestCost() {}
 
     /** Starts to measure a workload from {@link ServiceSim#workload}. */
     public static TestCost measure(Workload workload, LongSupplier nanoTime) {
-        TestCost cost = new TestCost(nanoTime);
-        ServiceWorkload.testOf(workload).reportTo(cost);
+        TestCost cost = ServiceWorkload.testOf(workload).cost();
+        cost.nanoTime = nanoTime;
+        cost.startNanos = nanoTime.getAsLong();
         return cost;
     }
 

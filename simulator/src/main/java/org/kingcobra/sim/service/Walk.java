@@ -47,7 +47,7 @@ final class Walk {
     private static final int REDRAWS_MAX = 3;
     private static final int MOVES_MAX = 100;
 
-    private final ServiceSim<?> test;
+    private final TestSpec test;
     private final SequenceRun run;
     private final SequenceGenerator steps;
     private final WorkflowSearch.Scope scope;

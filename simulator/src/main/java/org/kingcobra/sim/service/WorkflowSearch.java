@@ -39,13 +39,13 @@ final class WorkflowSearch {
     /** A further walk finds the entries of the earlier ones. */
     private static final List<Integer> WALKS = List.of(1, 2, 3);
 
-    private final ServiceSim<?> test;
+    private final TestSpec test;
     private final WorkflowGraph graph = new WorkflowGraph();
     private final RandomStream random;
     private int requestsLeft;
 
     /** @param effortDivisor 1 for the whole budget */
-    WorkflowSearch(ServiceSim<?> test, long seed, int effortDivisor) {
+    WorkflowSearch(TestSpec test, long seed, int effortDivisor) {
         this.test = test;
         random = RandomStream.named(seed, "workflows");
         int commands = test.text().commandsOf(test.mount()).size();

@@ -60,7 +60,7 @@ class ValueGeneratorTest {
     }
 
     private static <T> List<T> generate(Class<T> type) {
-        ServiceSim<Empty> test = ServiceSim.of(Empty::new, Draw::anyRequest);
+        TestSpec test = ServiceWorkload.testOf(ServiceSim.of(Empty::new, Draw::anyRequest).workload());
         ServiceView view =
                 new SequenceRun(test, new Sequences.Isolation(test::workload, any -> test.workload()), 1).view();
         List<T> values = new ArrayList<>();
