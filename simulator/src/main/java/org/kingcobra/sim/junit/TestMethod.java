@@ -2,7 +2,6 @@ package org.kingcobra.sim.junit;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
@@ -126,7 +125,7 @@ final class TestMethod {
 
     /** Runs the {@code @AfterEach} methods of all copies, the newest first. */
     void tearDown() {
-        for (TearDown each : Lists.reverse(tearDowns)) {
+        for (TearDown each : tearDowns.reversed()) {
             try {
                 invoke(List.of(each.method()), each.instance());
             } catch (ReflectiveOperationException e) {

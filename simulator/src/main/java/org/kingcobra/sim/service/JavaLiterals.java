@@ -13,6 +13,7 @@ import com.google.protobuf.Message;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.Period;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
@@ -34,6 +35,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.schema.Shape.Container;
 import org.kingcobra.bft.schema.Shape.ListOf;
 import org.kingcobra.bft.schema.Shape.Struct;
@@ -69,24 +71,15 @@ final class JavaLiterals {
                 part.children().stream().map(child -> of(child, variables)).collect(Collectors.joining(", ", "(", ")"));
         if (variables.containsKey(part.path())) {
             return variables.get(part.path());
-        } else if (part.shape() instanceof ListOf list) {
-            return container(list, children);
-        } else if (part.shape() instanceof Struct struct && struct.type() == Map.Entry.class) {
-            return name(Map.class) + ".entry" + children;
-        } else if (value instanceof ZoneOffset || value instanceof Currency) {
-            return name(value.getClass()) + (value instanceof Currency ? ".getInstance" : ".of") + "(\"" + value
-                    + "\")";
-        } else if (value instanceof Optional<?> optional) {
-            return name(Optional.class) + (optional.isEmpty() ? ".empty" : ".of") + children;
-        } else if (value instanceof Duration duration) {
-            return name(Duration.class) + duration(duration);
-        } else if ((value instanceof TemporalAccessor && !(value instanceof Enum<?>)) || value instanceof Period) {
-            return parsed(value);
-        } else if (part.shape() instanceof Struct) {
-            return "new " + name(value.getClass()) + (value.getClass().getTypeParameters().length > 0 ? "<>" : "")
-                    + children;
         }
-        return value instanceof Number number ? number(number) : scalar(value);
+        return switch (part.shape()) {
+            case ListOf list -> container(list, children);
+            case Shape.OptionalOf _ -> name(Optional.class) + (((Optional<?>) value).isEmpty() ? ".empty" : ".of") + children;
+            case Struct struct when struct.type() == Map.Entry.class -> name(Map.class) + ".entry" + children;
+            case Struct _ when !(value instanceof Duration || value instanceof Instant) ->
+                "new " + name(value.getClass()) + (value.getClass().getTypeParameters().length > 0 ? "<>" : "") + children;
+            default -> scalar(value);
+        };
     }
 
     private String container(ListOf list, String elements) {
@@ -109,27 +102,25 @@ final class JavaLiterals {
     }
 
     private String scalar(Object value) {
-        if (value instanceof String text) {
-            return quoted(text, '"');
-        } else if (value instanceof Character) {
-            return quoted(value.toString(), '\'');
-        } else if (value instanceof Enum<?> constant) {
-            return name(constant.getDeclaringClass()) + "." + constant.name();
-        } else if (value instanceof ByteString bytes) {
-            return bytes(bytes);
-        } else if (value instanceof UUID) {
-            return name(UUID.class) + ".fromString(\"" + value + "\")";
-        } else if (value instanceof Digest digest) {
-            return "new " + name(Digest.class) + "(" + bytes(digest.bytes()) + ")";
-        } else if (value instanceof ClientId client) {
-            return client(client);
-        } else if (value instanceof ClientKey key) {
-            return name(ClientKey.class) + ".of(" + client(key.asId()) + ")";
-        } else if (value instanceof Message message) {
-            return name(RecordCodec.class) + ".of(" + name(value.getClass()) + ".class).readBack("
-                    + bytes(message.toByteString()) + ")";
-        }
-        return value.toString();
+        return switch (value) {
+            case Number number -> number(number);
+            case String text -> quoted(text, '"');
+            case Character _ -> quoted(value.toString(), '\'');
+            case Enum<?> constant -> name(constant.getDeclaringClass()) + "." + constant.name();
+            case ZoneOffset _ -> name(ZoneOffset.class) + ".of(\"" + value + "\")";
+            case Currency _ -> name(Currency.class) + ".getInstance(\"" + value + "\")";
+            case Duration duration -> name(Duration.class) + duration(duration);
+            case TemporalAccessor _, Period _ -> parsed(value);
+            case ByteString bytes -> bytes(bytes);
+            case UUID _ -> name(UUID.class) + ".fromString(\"" + value + "\")";
+            case Digest digest -> "new " + name(Digest.class) + "(" + bytes(digest.bytes()) + ")";
+            case ClientId client -> client(client);
+            case ClientKey key -> name(ClientKey.class) + ".of(" + client(key.asId()) + ")";
+            case Message message ->
+                name(RecordCodec.class) + ".of(" + name(value.getClass()) + ".class).readBack("
+                        + bytes(message.toByteString()) + ")";
+            default -> value.toString();
+        };
     }
 
     private String client(ClientId client) {

@@ -49,20 +49,19 @@ final class OracleCheck implements Check {
     public void on(SimEvent event) {
         if (oracle.hasFailed()) {
             return;
-        } else if (event instanceof SimEvent.Executed executed) {
-            onExecuted(executed);
-        } else if (event instanceof SimEvent.Answered answered) {
-            long sequence =
-                    oracle.sequenceOf(answered.operation(answered.replies().size() - 1));
-            acknowledged.put(
-                    event.atMicros(),
-                    Math.max(sequence, acknowledged.lastEntry().getValue()));
-        } else if (event instanceof SimEvent.Read read && firstState != null && pending.isEmpty()) {
-            onRead(read);
-        } else if (event instanceof SimEvent.RunEnded ended
-                && firstState != null
-                && ended.unanswered().isEmpty()) {
-            oracle.finishAlone();
+        }
+        switch (event) {
+            case SimEvent.Executed executed -> onExecuted(executed);
+            case SimEvent.Answered answered -> {
+                long sequence =
+                        oracle.sequenceOf(answered.operation(answered.replies().size() - 1));
+                acknowledged.put(
+                        event.atMicros(),
+                        Math.max(sequence, acknowledged.lastEntry().getValue()));
+            }
+            case SimEvent.Read read when firstState != null && pending.isEmpty() -> onRead(read);
+            case SimEvent.RunEnded ended when firstState != null && ended.unanswered().isEmpty() -> oracle.finishAlone();
+            default -> {}
         }
         if (oracle.hasFailed()) {
             Violation found = oracle.violation().orElseThrow();

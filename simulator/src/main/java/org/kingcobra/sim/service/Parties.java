@@ -60,7 +60,7 @@ final class Parties {
         names = ownKeys.stream().filter(charter::containsKey).map(charter::get).toList();
         isAuthority = genesis.authorityKeys().containsAll(ownKeys);
         if (!names.isEmpty()) {
-            consent(ServiceWorkload.OPERATOR, genesis, names.get(0));
+            consent(ServiceWorkload.OPERATOR, genesis, names.getFirst());
             for (int number = 0; number < clients.size(); number++) {
                 consent(clients.get(number), genesis, names.get(number % names.size()));
             }

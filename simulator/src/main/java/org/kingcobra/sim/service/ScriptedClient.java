@@ -51,7 +51,7 @@ final class ScriptedClient implements Actor {
 
     @Override
     public void answered(List<Reply> replies) {
-        unanswered.remove().accept(replies.get(replies.size() - 1));
+        unanswered.remove().accept(replies.getLast());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.kingcobra.sim.service;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import java.time.Instant;
 import java.time.chrono.ChronoLocalDate;
@@ -261,7 +260,7 @@ final class SequenceGenerator {
     private void duplicate() {
         if (!commands.isEmpty()) {
             List<Send> ofType = random.pick(List.copyOf(commands.values()));
-            Send earlier = random.below(3) == 0 ? random.pick(ofType) : ofType.get(ofType.size() - 1);
+            Send earlier = random.below(3) == 0 ? random.pick(ofType) : ofType.getLast();
             send(
                     test.partyNames().isEmpty() && random.below(4) == 0 ? Send.OUTSIDER : earlier.client(),
                     earlier.request());
@@ -314,11 +313,12 @@ final class SequenceGenerator {
     /** An instant or a date that one of the last calls has mentioned; 0 if there is none. */
     private long recentMomentMicros() {
         List<Instant> moments = new ArrayList<>();
-        for (ValuePart part : Iterables.concat(Iterables.limit(Lists.reverse(context.calls), 8))) {
-            if (part.value() instanceof Instant instant) {
-                moments.add(instant);
-            } else if (part.value() instanceof ChronoLocalDate date) {
-                moments.add(Instant.EPOCH.plus(date.toEpochDay() + random.below(2), ChronoUnit.DAYS));
+        for (ValuePart part : Iterables.concat(Iterables.limit(context.calls.reversed(), 8))) {
+            switch (part.value()) {
+                case Instant instant -> moments.add(instant);
+                case ChronoLocalDate date ->
+                    moments.add(Instant.EPOCH.plus(date.toEpochDay() + random.below(2), ChronoUnit.DAYS));
+                default -> {}
             }
         }
         return moments.isEmpty() ? 0 : EpochMicros.of(random.pick(moments));
@@ -334,7 +334,7 @@ final class SequenceGenerator {
             for (int i = 0; i < SAMPLES; i++) {
                 Draw draw = draws.get(i % draws.size());
                 requests.add(test.generate(draw));
-                isDefaultGenerator &= draw.isLastOfAnyRequest(requests.get(requests.size() - 1));
+                isDefaultGenerator &= draw.isLastOfAnyRequest(requests.getLast());
                 draw.count();
             }
         } catch (RuntimeException | AssertionError exhausted) {

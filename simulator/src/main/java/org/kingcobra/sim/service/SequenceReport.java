@@ -93,15 +93,13 @@ final class SequenceReport {
         int position = -run.setUp().size();
         for (SequenceStep step :
                 Iterables.concat(run.setUp(), run.steps(), Iterables.limit(run.finalSteps(), FINAL_STEPS_SHOWN))) {
-            if (step instanceof Send send) {
-                statements.add(statement(run.resultOf(send)));
-            } else if (step instanceof Advance advance) {
-                statements.add(statement(advance));
-            } else if (step instanceof SequenceStep.Act) {
-                run.actResults().get(position).forEach(result -> statements.add(statement(result)));
-            } else {
-                statements.add(new Statement(
-                        step == Lifecycle.RESTART ? "harness.restartReplica();" : "harness.upgrade();", ""));
+            switch (step) {
+                case Send send -> statements.add(statement(run.resultOf(send)));
+                case Advance advance -> statements.add(statement(advance));
+                case SequenceStep.Act _ ->
+                    run.actResults().get(position).forEach(result -> statements.add(statement(result)));
+                case Lifecycle.RESTART -> statements.add(new Statement("harness.restartReplica();", ""));
+                case Lifecycle.UPGRADE -> statements.add(new Statement("harness.upgrade();", ""));
             }
             position++;
         }

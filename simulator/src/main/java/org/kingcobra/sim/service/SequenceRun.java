@@ -163,15 +163,15 @@ final class SequenceRun {
             return;
         }
         steps.add(step instanceof Send send ? send(send.resolve(this::find)) : step);
-        if (step instanceof Advance advance) {
-            advance(advance);
-        } else if (step instanceof Act act) {
-            act(act);
-        } else if (step == Lifecycle.RESTART) {
-            executors.restart();
-        } else if (step == Lifecycle.UPGRADE) {
-            executors.installNewRelease();
-            orderAsReplica(executors.announcement());
+        switch (step) {
+            case Send _ -> {}
+            case Advance advance -> advance(advance);
+            case Act act -> act(act);
+            case Lifecycle.RESTART -> executors.restart();
+            case Lifecycle.UPGRADE -> {
+                executors.installNewRelease();
+                orderAsReplica(executors.announcement());
+            }
         }
     }
 

@@ -155,10 +155,12 @@ final class SequenceShrinker {
     }
 
     private static Object kindOf(SequenceStep step) {
-        if (step instanceof SequenceStep.Act act) {
-            return act.participants();
-        }
-        return step instanceof Send send ? send.request().getClass() : step instanceof Advance ? Advance.class : step;
+        return switch (step) {
+            case SequenceStep.Act act -> act.participants();
+            case Send send -> send.request().getClass();
+            case Advance _ -> Advance.class;
+            case SequenceStep.Lifecycle event -> event;
+        };
     }
 
     private void deleteAll(Predicate<SequenceStep> isNeedless) {
@@ -190,7 +192,7 @@ final class SequenceShrinker {
                 steps(),
                 send -> send.references().isEmpty()
                                 && !sources.contains(send.id())
-                                && !send.equals(all.get(all.size() - 1))
+                                && !send.equals(all.getLast())
                         ? new Send(send.id(), send.client(), first.orElse(send.request()), Map.of())
                         : send));
     }
@@ -279,7 +281,7 @@ final class SequenceShrinker {
                 ValuePart part = literalsOf(send).get(index);
                 List<Object> simpler = values.simpler(part);
                 if (simpler.isEmpty()
-                        || !((fields.add(part.label()) && simplifiesField(part, simpler.get(0)))
+                        || !((fields.add(part.label()) && simplifiesField(part, simpler.getFirst()))
                                 || simplifies(send, part, simpler))) {
                     index++;
                 }

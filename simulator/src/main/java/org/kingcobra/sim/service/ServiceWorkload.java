@@ -85,7 +85,7 @@ record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps
         SortedMap<ClientId, String> names = new TreeMap<>();
         parties.forEach(name -> names.put(AUTHORITY_KEYS.get(names.size()).get().id(), name));
         return parties.isEmpty()
-                ? Authority.of(AUTHORITY_KEYS.get(0).get().id())
+                ? Authority.of(AUTHORITY_KEYS.getFirst().get().id())
                 : new Authority(List.copyOf(names.keySet()), parties.size() / 2 + 1, names);
     }
 
@@ -104,13 +104,13 @@ record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps
     }
 
     static RequestedOperation operationOf(@Nullable Object request) {
-        if (request instanceof RequestedOperation operation) {
-            return operation;
-        } else if (request instanceof Request<?> || request instanceof Message) {
-            return RequestedOperation.of(request);
-        }
-        throw new IllegalArgumentException(
-                "expected a Command, a Query, a protobuf message or a RequestedOperation, got " + request);
+        return switch (request) {
+            case RequestedOperation operation -> operation;
+            case Request<?> _, Message _ -> RequestedOperation.of(request);
+            case null, default ->
+                throw new IllegalArgumentException(
+                        "expected a Command, a Query, a protobuf message or a RequestedOperation, got " + request);
+        };
     }
 
     @Override

@@ -72,7 +72,7 @@ final class ValuePart {
 
     private ValuePart(@Nullable ValuePart parent, int position, Label label, Shape declared, Object value) {
         Shape unboxed = declared instanceof Struct box && box.isBox()
-                ? box.fields().get(0).shape()
+                ? box.fields().getFirst().shape()
                 : declared;
         this.parent = parent;
         this.position = position;
@@ -130,25 +130,28 @@ final class ValuePart {
 
     private List<ValuePart> children(int elementsMax) {
         List<ValuePart> children = new ArrayList<>();
-        if (shape instanceof Struct struct && !(value instanceof Duration || value instanceof Instant)) {
-            for (Shape.Field field : struct.fields()) {
-                Label name = struct.type() == Map.Entry.class
-                        ? label
-                        : new Label(struct.type().getSimpleName(), field.name());
-                children.add(new ValuePart(
-                        this,
-                        children.size(),
-                        name,
-                        field.shape(),
-                        field.accessor().apply(value)));
+        switch (shape) {
+            case Struct struct when !(value instanceof Duration || value instanceof Instant) -> {
+                for (Shape.Field field : struct.fields()) {
+                    Label name = struct.type() == Map.Entry.class
+                            ? label
+                            : new Label(struct.type().getSimpleName(), field.name());
+                    children.add(new ValuePart(
+                            this,
+                            children.size(),
+                            name,
+                            field.shape(),
+                            field.accessor().apply(value)));
+                }
             }
-        } else if (shape instanceof ListOf list) {
-            for (Object element : Iterables.limit(list.elementsOf(value), elementsMax)) {
-                children.add(new ValuePart(this, children.size(), label, list.element(), element));
+            case ListOf list -> {
+                for (Object element : Iterables.limit(list.elementsOf(value), elementsMax)) {
+                    children.add(new ValuePart(this, children.size(), label, list.element(), element));
+                }
             }
-        } else if (shape instanceof OptionalOf optional) {
-            ((Optional<?>) value)
-                    .ifPresent(content -> children.add(new ValuePart(this, 0, label, optional.element(), content)));
+            case OptionalOf(Shape element) ->
+                ((Optional<?>) value).ifPresent(content -> children.add(new ValuePart(this, 0, label, element, content)));
+            default -> {}
         }
         return children;
     }
@@ -166,13 +169,17 @@ final class ValuePart {
     String path() {
         if (parent == null) {
             return "";
-        } else if (parent.shape instanceof ListOf list) {
-            String asList = list.container() == Shape.Container.LIST ? "" : ".stream().toList()";
-            return parent.path() + (list.isMap() ? ".entrySet()" : "") + asList + ".get(" + position + ")";
-        } else if (parent.shape instanceof Struct struct && struct.type() == Map.Entry.class) {
-            return parent.path() + (position == 0 ? ".getKey()" : ".getValue()");
         }
-        return parent.path() + (parent.shape instanceof OptionalOf ? ".orElseThrow()" : "." + label.name() + "()");
+        String accessor = switch (parent.shape) {
+            case ListOf list -> {
+                String asList = list.container() == Shape.Container.LIST ? "" : ".stream().toList()";
+                yield (list.isMap() ? ".entrySet()" : "") + asList + ".get(" + position + ")";
+            }
+            case Struct struct when struct.type() == Map.Entry.class -> position == 0 ? ".getKey()" : ".getValue()";
+            case OptionalOf _ -> ".orElseThrow()";
+            default -> "." + label.name() + "()";
+        };
+        return parent.path() + accessor;
     }
 
     /** Whether the {@link #path} passes through a sealed interface, so that it does not compile without a cast. */
@@ -194,11 +201,11 @@ final class ValuePart {
         siblings[position] = replacement;
         try {
             return parent.replacedBy(
-                    parent.shape instanceof Struct struct
-                            ? struct.constructor().apply(siblings)
-                            : parent.shape instanceof ListOf list
-                                    ? list.collect(List.of(siblings))
-                                    : Optional.of(replacement));
+                    switch (parent.shape) {
+                        case Struct struct -> struct.constructor().apply(siblings);
+                        case ListOf list -> list.collect(List.of(siblings));
+                        default -> Optional.of(replacement);
+                    });
         } catch (RuntimeException rejected) {
             return Optional.empty();
         }

@@ -115,9 +115,9 @@ final class ValueSimplifier {
             List<?> values = valuesOf(message, field);
             for (int i = 0; i < values.size(); i++) {
                 if (field.isRepeated()) {
-                    copies.add(0, message.toBuilder().setField(field, without(values, i)));
+                    copies.addFirst(message.toBuilder().setField(field, without(values, i)));
                 } else if (field.hasPresence() && !field.isRequired()) {
-                    copies.add(0, message.toBuilder().clearField(field));
+                    copies.addFirst(message.toBuilder().clearField(field));
                 }
                 for (Object value : simpler(new Domain(field), values.get(i))) {
                     Message.Builder copy = message.toBuilder();
@@ -173,24 +173,21 @@ final class ValueSimplifier {
 
     /** The simplest amount is 1 and the simplest duration a second, because a zero in a report looks like the cause. */
     private static double size(Object value) {
-        if (value instanceof Number number) {
-            double scale = value instanceof BigDecimal decimal ? decimal.scale() : 0;
-            return scale + (number.doubleValue() > 0 ? number.doubleValue() : 1.5 - number.doubleValue());
-        } else if (value instanceof Duration duration) {
-            return Math.abs(duration.toSeconds() - 1.0);
-        } else if (value instanceof Instant instant) {
-            return Math.abs(instant.getEpochSecond());
-        } else if (value instanceof ChronoLocalDate date) {
-            return Math.abs(date.toEpochDay());
-        } else if (value instanceof Optional<?> optional) {
-            return optional.isPresent() ? 1 : 0;
-        } else if (value instanceof Map<?, ?> map) {
-            return map.size();
-        } else if (value instanceof Message message) {
-            return message.getSerializedSize();
-        } else if (value instanceof EnumValueDescriptor constant) {
-            return constant.getIndex();
-        }
-        return value instanceof Collection<?> all ? all.size() : value instanceof String text ? text.length() : 0;
+        return switch (value) {
+            case Number number -> {
+                double scale = value instanceof BigDecimal decimal ? decimal.scale() : 0;
+                yield scale + (number.doubleValue() > 0 ? number.doubleValue() : 1.5 - number.doubleValue());
+            }
+            case Duration duration -> Math.abs(duration.toSeconds() - 1.0);
+            case Instant instant -> Math.abs(instant.getEpochSecond());
+            case ChronoLocalDate date -> Math.abs(date.toEpochDay());
+            case Optional<?> optional -> optional.isPresent() ? 1 : 0;
+            case Map<?, ?> map -> map.size();
+            case Message message -> message.getSerializedSize();
+            case EnumValueDescriptor constant -> constant.getIndex();
+            case Collection<?> all -> all.size();
+            case String text -> text.length();
+            default -> 0;
+        };
     }
 }
