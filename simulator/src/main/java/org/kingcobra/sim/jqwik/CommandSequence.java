@@ -106,8 +106,8 @@ public final class CommandSequence {
     }
 
     /**
-     * Runs this sequence, and checks the invariants. After its last try, the jqwik property searches longer for each command,
-     * listener and timer that has never run to its end. It fails if one remains, unless that is declared as untested.
+     * Runs this sequence, and checks the invariants. After its last try, the jqwik property searches longer for each handler,
+     * postcondition and condition that it has not reached, as a {@code @SimTest} does. It fails if one remains.
      *
      * @throws AssertionError if an invariant is violated; the message contains the shrunk case
      */

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.internal.util.TestEffort;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.service.Sequences;
 import org.kingcobra.sim.workload.Workload;
@@ -34,7 +36,7 @@ public final class SequenceStage {
 
     private static final int FRESH_SEARCHES = 50;
 
-    /** The search for code that has never run has several times the default effort, whatever the test's own size is. */
+    /** The budget of the search for open goals. It is several times the default effort, whatever the test's own size is. */
     private static final int LONGER_SEQUENCES_MAX = 500;
 
     private static final int LONGER_REQUESTS_MAX = 80_000;
@@ -45,6 +47,7 @@ public final class SequenceStage {
     private final Sim sim;
     private final Optional<ProcessIsolation> processes;
     private final CommandTally tally;
+    private Progress progress = Progress.silent();
     private boolean isFinished;
     private int lastNumber;
     /** The goal of the longer search; empty before it. It is part of a replay string, because it changes the sequences. */
@@ -76,44 +79,81 @@ public final class SequenceStage {
                                 method,
                                 instance.stream().toList())),
                 new CommandTally(sim.workload()));
+        stage.reportTo(Progress.logged(method.getDeclaringClass().getName()));
         stage.runExamples();
         return stage;
+    }
+
+    void reportTo(Progress output) {
+        progress = output;
     }
 
     /**
      * Ends a test whose sequences have all passed, and warns of each query that never succeeded. Only the first call counts.
      *
-     * @throws AssertionError if a command, listener or timer never runs to its end, even in a longer search
+     * @throws AssertionError if a handler never has an effect, a check never runs or a condition is never true, even in a longer search
      */
     public void finish(long seed) {
         if (!isFinished) {
             isFinished = true;
-            searchLonger(seed);
-            tally.requireAllHandlers()
+            requireAllGoals(seed)
                     .forEach(line -> System.getLogger(Sim.class.getName()).log(System.Logger.Level.WARNING, line));
         }
     }
 
-    /** Runs further sequences while a command, listener or timer has never run to its end. Only the first call counts. */
+    /** Searches longer for the open goals, and returns the remaining warnings. It fails if a goal stays open. */
+    List<String> requireAllGoals(long seed) {
+        searchLonger(seed);
+        return tally.requireAllGoals("The search has used its budget of " + scaled(LONGER_SEQUENCES_MAX)
+                + " further sequences or " + scaled(LONGER_REQUESTS_MAX) + " further requests. To multiply it, set -D"
+                + TestEffort.EFFORT + ".");
+    }
+
+    /** A low effort shortens a test, but must not make it fail. */
+    private static int scaled(int budget) {
+        return Math.max(budget, TestEffort.of(System.getProperties(), 0).scale(budget));
+    }
+
+    /** Runs further sequences while a goal is open. Only the first call counts. */
     void searchLonger(long seed) {
         if (!wanted.isEmpty()) {
             return;
         }
         wanted = tally.wanted();
-        long requestsMax = tally.requestCount() + LONGER_REQUESTS_MAX;
-        for (int count = 0; count < LONGER_SEQUENCES_MAX && tally.requestCount() < requestsMax; count++) {
+        long before = tally.requestCount();
+        int requestsMax = scaled(LONGER_REQUESTS_MAX);
+        for (int count = 0;
+                count < scaled(LONGER_SEQUENCES_MAX) && tally.requestCount() - before < requestsMax;
+                count++) {
             if (count % LONGER_ROUND == 0 && tally.wanted().isEmpty()) {
                 return;
             }
-            run(seed, lastNumber + 1);
+            progress.begin(() -> "searching longer, with " + (tally.requestCount() - before) + " of at most "
+                    + requestsMax + " further requests" + tally.stillWanted());
+            runOne(seed, lastNumber + 1);
         }
     }
 
     void runExamples() {
         int number = 0;
-        for (Sim.Example example : sim.examples()) {
-            fresh().runExample("example " + ++number, example.clients(), example.steps(), tally);
+        for (Sequences.Example example : sim.examples()) {
+            String name = "example " + ++number;
+            progress.begin(() -> "in " + name + " of " + sim.examples().size());
+            fresh().runExample(name, example, tally);
         }
+    }
+
+    /** Runs the sequences of a seed from the first on. */
+    void runAll(long seed, int count) {
+        for (int number = 1; number <= count; number++) {
+            describe("sequence " + number + " of " + count);
+            runOne(seed, number);
+        }
+    }
+
+    private void describe(String sequence) {
+        progress.begin(
+                () -> "in " + sequence + ", with " + tally.requestCount() + " requests so far" + tally.stillWanted());
     }
 
     void replay(String replay) {
@@ -122,6 +162,7 @@ public final class SequenceStage {
         long seed = Long.parseLong(parts.group(1));
         int number = Integer.parseInt(parts.group(2));
         wanted = parts.group(3) == null ? Set.of() : Set.copyOf(Splitter.on(',').splitToList(parts.group(3)));
+        describe("the replayed sequence");
         check(fresh(), seed, number, "");
         run(seed, number);
     }
@@ -133,6 +174,11 @@ public final class SequenceStage {
      * @throws AssertionError with the shrunk case, if the sequence violates an invariant
      */
     public void run(long seed, int number) {
+        describe("sequence " + number);
+        runOne(seed, number);
+    }
+
+    private void runOne(long seed, int number) {
         lastNumber = Math.max(lastNumber, number);
         Optional<Sequences.Failure> failure = find(reusing(number % RELOADING_EVERY == 1), seed, number);
         if (failure.isEmpty()) {
@@ -169,6 +215,7 @@ public final class SequenceStage {
     }
 
     private AssertionError error(Sequences.Failure failure, long seed, int number, String note) {
+        progress.begin(() -> "shrinking a failure of sequence " + number);
         return new AssertionError("sequence " + number + " " + failure.shrink() + note + replayLine(seed, number));
     }
 
@@ -183,17 +230,20 @@ public final class SequenceStage {
 
     private Sequences reusing(boolean reloads) {
         return new Sequences(
-                sim.workload(),
-                sim.size(),
-                new Sequences.Isolation(sim::workload, start -> process(start % PROCESSES, reloads)));
+                        sim.workload(),
+                        sim.size(),
+                        new Sequences.Isolation(sim::workload, start -> process(start % PROCESSES, reloads)))
+                .observedBy(progress::tick);
     }
 
     /** The oracle gets a process of its own, and no start sees what an earlier one has left in static fields. */
     private Sequences fresh() {
         return new Sequences(
-                sim.workload(),
-                sim.size(),
-                new Sequences.Isolation(() -> process(PROCESSES, true), start -> process(start % PROCESSES, true)));
+                        sim.workload(),
+                        sim.size(),
+                        new Sequences.Isolation(
+                                () -> process(PROCESSES, true), start -> process(start % PROCESSES, true)))
+                .observedBy(progress::tick);
     }
 
     private Workload process(int id, boolean reloads) {

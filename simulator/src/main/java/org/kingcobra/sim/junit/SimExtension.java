@@ -45,6 +45,7 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
             ReportPage page = new ReportPage(described.toString());
             for (String line : new SimRuns(
                             sim, ProcessIsolation.of(sim, described), test, page, SimRuns.SHRINKING_RUNS_MAX)
+                    .reportingTo(Progress.logged(described))
                     .runUntilAllIsChecked()) {
                 context.publishReportEntry("never succeeded", line);
                 System.getLogger(SimTest.class.getName()).log(Level.WARNING, described + ": " + line);

@@ -233,7 +233,7 @@ public final class Draw {
      * @throws IllegalStateException if the service declares no requests
      */
     public Object anyRequest() {
-        lastOfAnyRequest = any(context.nextRequestType(random));
+        lastOfAnyRequest = context.takeProposal().orElseGet(() -> any(context.nextRequestType(random)));
         return lastOfAnyRequest;
     }
 

@@ -35,7 +35,12 @@ final class EntryChanges {
         }
     }
 
-    record Changes(List<Entry> written, List<Entry> removed) {}
+    /** @param isComplete whether all entries of the service were compared */
+    record Changes(List<Entry> written, List<Entry> removed, boolean isComplete) {
+        boolean mayExist() {
+            return !written.isEmpty() || !removed.isEmpty() || !isComplete;
+        }
+    }
 
     private record Place(String collection, Optional<Object> key) {}
 
@@ -61,7 +66,7 @@ final class EntryChanges {
                 .limit(ENTRIES_MAX)
                 .filter(entry -> collections.containsKey(entry.collection()))
                 .forEach(entry -> known.put(new Place(entry.collection(), entry.key()), entry.value()));
-        Changes changes = new Changes(new ArrayList<>(), new ArrayList<>());
+        Changes changes = new Changes(new ArrayList<>(), new ArrayList<>(), known.size() < ENTRIES_MAX);
         known.forEach((place, value) -> {
             if (!value.equals(before.get(place))) {
                 changes.written().add(entry(place, value, !before.containsKey(place)));

@@ -2,8 +2,10 @@ package org.kingcobra.sim.service;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Iterables;
+import com.google.common.math.IntMath;
+import com.google.common.math.LongMath;
+import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +30,7 @@ final class Focus {
     /**
      * What a command has done to the workflow.
      *
-     * @param outline its changed entries, reduced to what marks a stage: the names of enum constants, booleans, and the sizes of containers
+     * @param outline its changed entries, reduced to their {@linkplain Traits#markOf marks}
      * @param hasAddedClient whether a new entry has a client in its key, as a registration or a ballot has
      */
     record Outcome(List<Object> outline, boolean hasAddedClient) {}
@@ -40,9 +42,6 @@ final class Focus {
     private static final Label UNUSED_KEY = new Label("", "unused key");
 
     private static final int OTHERS_MAX = 8;
-
-    /** An outline tells containers apart by their size up to this one, which covers the votes of a small quorum. */
-    private static final int SIZE_MAX = 3;
 
     private static final int FIRST_UNUSED_NUMBER = 101;
 
@@ -57,6 +56,8 @@ final class Focus {
     private final Map<Label, Label> provenSources;
     /** The fields of the current request, with their sources unless they got a random value. */
     private final Map<Label, Optional<Source>> filled = new LinkedHashMap<>();
+
+    private final Traits traits = new Traits();
 
     private int unusedKeys;
     private int trueTenths;
@@ -74,6 +75,7 @@ final class Focus {
         var unusedBetweenWalks = followDueWork();
         own.reversed().forEach(this::addOther);
         own.clear();
+        traits.clear();
         trueTenths = random.pick(List.of(2, 5, 8, 9));
     }
 
@@ -81,16 +83,22 @@ final class Focus {
      * Follows the request that has just succeeded, and remembers the sources of its values.
      *
      * @param mayMove whether a new entry replaces the one that the workflow has in its map
+     * @param hasOtherEffect whether the command has set a timer, published an event or called a service
+     * @return empty if the service has ignored the command
      */
-    Outcome followCommand(boolean mayMove) {
+    Optional<Outcome> followCommand(boolean mayMove, boolean hasOtherEffect) {
         EntryChanges.Changes changes = state.next();
+        if (!changes.mayExist() && !hasOtherEffect) {
+            return Optional.empty();
+        }
         filled.forEach((field, source) -> {
             provenSources.remove(field);
             source.filter(each ->
                             !each.label().equals(UNUSED_KEY) || newKeys(changes).anyMatch(each.value()::equals))
                     .ifPresent(each -> provenSources.put(field, each.label()));
         });
-        return new Outcome(follow(changes, mayMove), newKeys(changes).anyMatch(ClientId.class::isInstance));
+        return Optional.of(
+                new Outcome(follow(changes, mayMove), newKeys(changes).anyMatch(ClientId.class::isInstance)));
     }
 
     private static Stream<Object> newKeys(EntryChanges.Changes changes) {
@@ -111,6 +119,7 @@ final class Focus {
             others.removeIf(removed::isSameAs);
             if (own.removeIf(removed::isSameAs)) {
                 outcome.add(List.of(removed.collection(), "removed"));
+                traits.forget(removed.collection());
             }
         }
         for (Entry entry : changes.written()) {
@@ -122,8 +131,9 @@ final class Focus {
                 rival.ifPresent(own::remove);
                 rival.filter(old -> !old.isSameAs(entry)).ifPresent(this::addOther);
                 own.addFirst(entry);
+                traits.follow(entry);
                 outcome.add(List.of(entry.collection()));
-                outcome.addAll(outlineOf(entry.valueParts()));
+                outcome.addAll(Traits.outlineOf(entry.valueParts()));
             } else {
                 addOther(entry);
             }
@@ -138,19 +148,14 @@ final class Focus {
         }
     }
 
-    static List<Object> outlineOf(List<ValuePart> parts) {
-        List<Object> stage = new ArrayList<>();
-        for (ValuePart part : parts) {
-            switch (part.value()) {
-                case Enum<?> constant -> stage.add(constant.name());
-                case Boolean flag -> stage.add(flag);
-                case Optional<?> optional -> stage.add(optional.isPresent());
-                case Collection<?> elements -> stage.add(Math.min(SIZE_MAX, elements.size()));
-                case Map<?, ?> entries -> stage.add(Math.min(SIZE_MAX, entries.size()));
-                default -> {}
-            }
-        }
-        return stage;
+    Traits traits() {
+        return traits;
+    }
+
+    /** Whether this field of a request has last succeeded with the key of an entry. */
+    boolean takesKey(Label field) {
+        Label source = provenSources.get(field);
+        return field.isId() || (source != null && (source.name().isEmpty() || source.equals(UNUSED_KEY)));
     }
 
     /** All values of a type in the workflow's entries, such as the clients that have a role in it. */
@@ -180,7 +185,22 @@ final class Focus {
         boolean mayBeKey = filled.isEmpty() || field.isId();
         Optional<Source> source = choose(field, type, mayBeKey).filter(each -> !isListed || each.isKey());
         filled.put(field, source);
-        return source.map(Source::value).or(() -> type == ClientId.class && !isListed ? role() : Optional.empty());
+        return source.map(each -> valueOf(each, field))
+                .or(() -> type == ClientId.class && !isListed ? role() : Optional.empty());
+    }
+
+    /** A stored amount is a limit for the next one, as for a lower offer or a partial refund. So some values lie beside it. */
+    private Object valueOf(Source source, Label field) {
+        if (source.isKey() || field.isId() || source.label().isId() || random.below(3) > 0) {
+            return source.value();
+        }
+        int offset = random.pick(List.of(-1, -1, 1));
+        return switch (source.value()) {
+            case Long amount -> LongMath.saturatedAdd(amount, offset);
+            case Integer amount -> IntMath.saturatedAdd(amount, offset);
+            case BigDecimal amount -> amount.add(amount.ulp().multiply(BigDecimal.valueOf(offset)));
+            default -> source.value();
+        };
     }
 
     private Optional<Source> choose(Label field, Class<?> type, boolean mayBeKey) {

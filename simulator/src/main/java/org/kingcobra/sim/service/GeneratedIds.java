@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,15 +30,22 @@ import org.kingcobra.sim.service.ValuePart.Relation;
  * ones, so a request must refer to "the id from that step" and not to a number.
  *
  * <p>It infers this from a finished run, so it works with any generator. A field of an answer holds ids if its values all differ, and
- * are not just copied from the request. A wrong guess only makes a report longer, because the shrinker executes every candidate.
+ * are not just copied from the request. A text is no id if a client has known it before. A wrong guess only makes a report longer, because the shrinker executes every candidate.
  */
 final class GeneratedIds {
-    private record Source(int position, Send step, ValuePart part) {}
+    private record Source(int position, Send step, ValuePart part) {
+        Reference reference() {
+            return new Reference(step.id(), part.path());
+        }
+    }
 
     private final List<Result> results;
     private final ListMultimap<Object, Source> sourcesByValue = LinkedListMultimap.create();
     /** The fields that have succeeded with a value that no answer gave. They hold amounts, which equal an id only by accident. */
     private final Set<ValuePart.Label> plainFields = new LinkedHashSet<>();
+
+    /** By the subject of a field and its value, the first reference. A later answer with the same number is another id. */
+    private final Map<List<Object>, Reference> firstReferences = new LinkedHashMap<>();
 
     private GeneratedIds(List<Result> results, boolean isShrunk) {
         this.results = results;
@@ -70,14 +78,45 @@ final class GeneratedIds {
         return linked;
     }
 
+    /**
+     * The steps of a shrunk run, with only those references that a reader would expect. Nearly all its numbers are 1, so a number
+     * without a matching name counts as an id only in the first field of a request, and only if a client has received it.
+     */
+    static List<SequenceStep> linkForReport(SequenceRun run) {
+        GeneratedIds ids = new GeneratedIds(List.copyOf(run.results()), /* isShrunk= */ true);
+        List<SequenceStep> linked = new ArrayList<>();
+        int position = run.setUp().size();
+        for (SequenceStep step : run.steps()) {
+            linked.add(step instanceof Send send ? ids.relink(position++, send) : step);
+        }
+        return linked;
+    }
+
+    private Send relink(int position, Send send) {
+        Send named = link(position, new Send(send.id(), send.client(), send.request(), Map.of()));
+        Map<String, Reference> references = new TreeMap<>(named.references());
+        for (ValuePart first :
+                Iterables.limit(ValuePart.ofRequest(send.request()).children(), 1)) {
+            if (first.value() instanceof Number && send.references().containsKey(first.path())) {
+                sourceOf(position, first, Relation.POSSIBLE_ID)
+                        .filter(source -> !source.step().isScripted())
+                        .ifPresent(source -> references.putIfAbsent(first.path(), source.reference()));
+            }
+        }
+        for (ValuePart part : send.parts()) {
+            references.computeIfPresent(
+                    part.path(),
+                    (_, own) ->
+                            firstReferences.computeIfAbsent(List.of(part.label().subject(), part.value()), _ -> own));
+        }
+        return new Send(send.id(), send.client(), send.request(), references);
+    }
+
     private Send link(int position, Send send) {
         Map<String, Reference> references = new TreeMap<>(send.references());
         for (ValuePart part : Iterables.skip(send.parts(), 1)) {
             if (references.keySet().stream().noneMatch(part.path()::startsWith)) {
-                sourceOf(position, part)
-                        .ifPresent(source -> references.put(
-                                part.path(),
-                                new Reference(source.step().id(), source.part().path())));
+                sourceOf(position, part).ifPresent(source -> references.put(part.path(), source.reference()));
             }
         }
         return new Send(send.id(), send.client(), send.request(), references);
@@ -85,11 +124,18 @@ final class GeneratedIds {
 
     private void findSources() {
         ListMultimap<String, Source> byField = LinkedListMultimap.create();
+        Set<Object> sentTexts = new LinkedHashSet<>();
         for (int position = 0; position < results.size(); position++) {
             Send step = results.get(position).step();
+            step.parts().stream()
+                    .map(ValuePart::value)
+                    .filter(String.class::isInstance)
+                    .forEach(sentTexts::add);
             for (ValuePart part :
                     results.get(position).answer().map(ValuePart::flatten).orElse(List.of())) {
-                if (canBeId(part.value()) && !(step.request() instanceof Query<?>)) {
+                boolean isKnownText = part.value() instanceof String text
+                        && (sentTexts.contains(text) || GeneratorContext.isOwnText(text));
+                if (canBeId(part.value()) && !isKnownText && !(step.request() instanceof Query<?>)) {
                     byField.put(step.request().getClass().getName() + part.path(), new Source(position, step, part));
                 }
             }
@@ -138,6 +184,10 @@ final class GeneratedIds {
         Relation least = plainFields.contains(asked.label()) && !asked.label().isId()
                 ? Relation.SAME_SUBJECT
                 : Relation.POSSIBLE_ID;
+        return sourceOf(position, asked, least);
+    }
+
+    private Optional<Source> sourceOf(int position, ValuePart asked, Relation least) {
         return sourcesByValue.get(asked.value()).stream()
                 .filter(source ->
                         source.position() < position && relation(source, asked).compareTo(least) >= 0)

@@ -13,7 +13,6 @@ import com.google.protobuf.Message;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.Period;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
@@ -74,10 +73,13 @@ final class JavaLiterals {
         }
         return switch (part.shape()) {
             case ListOf list -> container(list, children);
-            case Shape.OptionalOf _ -> name(Optional.class) + (((Optional<?>) value).isEmpty() ? ".empty" : ".of") + children;
+            case Shape.OptionalOf _ ->
+                name(Optional.class) + (((Optional<?>) value).isEmpty() ? ".empty" : ".of") + children;
             case Struct struct when struct.type() == Map.Entry.class -> name(Map.class) + ".entry" + children;
-            case Struct _ when !(value instanceof Duration || value instanceof Instant) ->
-                "new " + name(value.getClass()) + (value.getClass().getTypeParameters().length > 0 ? "<>" : "") + children;
+            case Struct _
+            when part.hasFields() ->
+                "new " + name(value.getClass()) + (value.getClass().getTypeParameters().length > 0 ? "<>" : "")
+                        + children;
             default -> scalar(value);
         };
     }

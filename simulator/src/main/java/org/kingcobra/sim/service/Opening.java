@@ -35,7 +35,7 @@ final class Opening {
         Workload workload = test.workload();
         WorkflowSearch.Scope scope =
                 new WorkflowSearch.Scope(honest, Optional.of(quota), Set.of(), /* isOpening= */ true);
-        WorkflowSearch search = new WorkflowSearch(
+        WorkflowSearch search = WorkflowSearch.ofOpening(
                 test, seed, test.participants().isEmpty() ? EFFORT_DIVISOR : PARTICIPANTS_EFFORT_DIVISOR);
         List<Send> deepest = List.of();
         int depthMax = 0;
@@ -43,7 +43,7 @@ final class Opening {
         while (search.goesOn() && depthMax < enough) {
             SequenceRun run = new SequenceRun(test, new Sequences.Isolation(() -> workload, _ -> workload), clients);
             SequenceGenerator steps = new SequenceGenerator(test, run.begin(), search.nextSeed()).begin(Set.of());
-            int depth = search.walk(run, steps, scope).orElse(0);
+            int depth = search.walk(steps, scope, Optional.empty()).orElse(0);
             if (depth > depthMax) {
                 depthMax = depth;
                 deepest = commandsOf(run);

@@ -60,7 +60,8 @@ final class OracleCheck implements Check {
                         Math.max(sequence, acknowledged.lastEntry().getValue()));
             }
             case SimEvent.Read read when firstState != null && pending.isEmpty() -> onRead(read);
-            case SimEvent.RunEnded ended when firstState != null && ended.unanswered().isEmpty() -> oracle.finishAlone();
+            case SimEvent.RunEnded ended
+            when firstState != null && ended.unanswered().isEmpty() -> oracle.finishAlone();
             default -> {}
         }
         if (oracle.hasFailed()) {

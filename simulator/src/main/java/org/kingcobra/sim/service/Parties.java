@@ -2,6 +2,8 @@ package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,10 @@ final class Parties {
 
     private record Wish(RequestedOperation command, Consumer<Reply> then) {}
 
+    /** All sequences of a test have the same group and keys, so each client signs its consent only once. */
+    private static final Cache<List<Object>, PermitClient> CONSENTS =
+            CacheBuilder.newBuilder().maximumSize(1_000).build();
+
     private final List<ScriptedClient> keys;
     private final List<String> names;
     /** The name of each party, by its own key. */
@@ -69,7 +75,11 @@ final class Parties {
 
     private void consent(Identity client, Genesis genesis, String party) {
         permitsByClient.put(
-                client.id(), PermitClient.signedBy(client, genesis.groupId(), party, Permit.KeyRecovery.NONE));
+                client.id(),
+                CONSENTS.asMap()
+                        .computeIfAbsent(
+                                List.of(client.id(), genesis.groupId(), party),
+                                _ -> PermitClient.signedBy(client, genesis.groupId(), party, Permit.KeyRecovery.NONE)));
     }
 
     ScriptedClient key(int number) {

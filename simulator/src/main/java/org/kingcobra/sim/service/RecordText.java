@@ -103,6 +103,13 @@ final class RecordText implements OperationText {
                 .toList();
     }
 
+    /** The classes of the commands and queries of all mounts. */
+    List<Class<?>> requestClasses() {
+        return requests.values().stream()
+                .<Class<?>>map(request -> ValueGenerator.classOf(request.type().shape()))
+                .toList();
+    }
+
     /** The maps and cells of a mount, by their names. */
     Map<String, Declaration> collectionsOf(Mount mount) {
         return collectionsByTag.getOrDefault(mount.tag(), Map.of());

@@ -184,6 +184,16 @@ final class SequenceGenerator {
         return request;
     }
 
+    /** The same request with a new value for one part; empty if a constructor or the test's generator rejects that. */
+    Optional<Object> vary(int client, ValuePart part) {
+        Draw draw = draws.get(client);
+        Optional<Object> varied = part.replacedBy(draw.any(part.value().getClass()));
+        varied.ifPresent(context::propose);
+        Optional<Object> request = varied.flatMap(_ -> draw.forAnyClient(test::generate));
+        context.stopAiming();
+        return request.equals(varied) ? request : Optional.empty();
+    }
+
     TestSpec test() {
         return test;
     }
@@ -202,11 +212,15 @@ final class SequenceGenerator {
 
     /** Sometimes restarts or upgrades the replica. */
     void disturbReplica() {
-        if (random.below(ONE_IN_DISTURBED) > 0) {
-            return;
-        } else if (run.awaitsUpgrade()) {
+        if (!run.awaitsUpgrade()) {
+            restartSometimes();
+        } else if (random.below(ONE_IN_DISTURBED) == 0) {
             run.apply(Lifecycle.UPGRADE);
-        } else if (run.hasReplica() && faults.contains(FaultKind.RESTART)) {
+        }
+    }
+
+    void restartSometimes() {
+        if (run.hasReplica() && faults.contains(FaultKind.RESTART) && random.below(ONE_IN_DISTURBED) == 0) {
             run.apply(Lifecycle.RESTART);
         }
     }
@@ -216,12 +230,6 @@ final class SequenceGenerator {
         if (isReachable(micros)) {
             run.apply(new Advance(micros));
         }
-    }
-
-    /** Gives one kind of participants a series of turns. */
-    void letParticipantsAct() {
-        budget = spent();
-        act(new SequenceStep.Act(random.below(test.participants().size()), random.nextLong()));
     }
 
     private void letParticipantsAct(List<Integer> oneInActs) {

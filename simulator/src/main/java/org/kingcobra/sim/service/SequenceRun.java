@@ -16,9 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -26,6 +28,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
 import org.kingcobra.bft.internal.execution.untyped.Service;
@@ -40,7 +43,6 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.check.OutcomeListener;
 import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
@@ -92,6 +94,9 @@ final class SequenceRun {
     /** The commands of each {@link Act}, by its position among the steps. */
     private final ListMultimap<Integer, Result> actResults = LinkedListMultimap.create();
 
+    private final Set<Integer> omittedSetUp = new TreeSet<>();
+
+    private Runnable afterStatement = () -> {};
     private Optional<Instant> nextTurn = Optional.empty();
     private BiConsumer<Identity, RequestedOperation> ordering = this::orderUnsigned;
 
@@ -139,15 +144,34 @@ final class SequenceRun {
         return test.isUpgraded() && !steps.contains(Lifecycle.UPGRADE);
     }
 
+    /** Calls an observer after each request, jump of time, restart and upgrade. A report prints one statement for each. */
+    SequenceRun observedBy(Runnable observer) {
+        afterStatement = observer;
+        return this;
+    }
+
+    /** Leaves out the requests at these positions of the set-up. */
+    SequenceRun withoutSetUp(SortedSet<Integer> positions) {
+        omittedSetUp.addAll(positions);
+        positions.reversed().forEach(oracle::omitSetUp);
+        return this;
+    }
+
     /** Runs the set-up. Its steps have negative ids. */
     SequenceRun begin() {
         foundGroup();
-        for (SetUpRequest next : test.setUpRequests(view().clients())) {
-            if (!hasFailed()) {
-                setUp.add(send(new Send(-1 - setUp.size(), next.sender(), next.request(), Map.of())));
+        sendSetUp();
+        return this;
+    }
+
+    private void sendSetUp() {
+        List<SetUpRequest> requests = test.setUpRequests(view().clients());
+        for (int position = 0; position < requests.size() && !hasFailed(); position++) {
+            SetUpRequest next = requests.get(position);
+            if (!omittedSetUp.contains(position)) {
+                setUp.add(send(new Send(-1 - position, next.sender(), next.request(), Map.of())));
             }
         }
-        return this;
     }
 
     private void foundGroup() {
@@ -167,10 +191,14 @@ final class SequenceRun {
             case Send _ -> {}
             case Advance advance -> advance(advance);
             case Act act -> act(act);
-            case Lifecycle.RESTART -> executors.restart();
+            case Lifecycle.RESTART -> {
+                executors.restart();
+                afterStatement.run();
+            }
             case Lifecycle.UPGRADE -> {
                 executors.installNewRelease();
                 orderAsReplica(executors.announcement());
+                afterStatement.run();
             }
         }
     }
@@ -218,9 +246,8 @@ final class SequenceRun {
         return this;
     }
 
-    /** Lets a user's code take the place of the set-up and the steps. The first violation ends it with an error. */
-    void runExample(
-            Consumer<ServiceHarness> example, OutcomeListener listener, Function<Violation, AssertionError> error) {
+    /** Lets a user's code take the place of the steps, and perhaps of the set-up. The first violation ends it with an error. */
+    void runExample(Sequences.Example example, Sequences.Listener listener, Function<Violation, AssertionError> error) {
         oracle.reportTo(listener);
         Runnable check = () -> violation().ifPresent(found -> {
             throw error.apply(found);
@@ -229,16 +256,42 @@ final class SequenceRun {
                 ServiceHarness.observed(genesis, authority, test.mounts(), new Mirror(oracle, executors, check));
         ordering = (key, operation) -> harness.execute(key, operation.service(), operation.payload());
         foundGroup();
-        example.accept(harness);
+        if (example.followsSetUp()) {
+            sendSetUp();
+        }
+        example.steps().accept(harness);
         oracle.nextSetUp()
                 .ifPresent(missing -> oracle.fail(
                         TEST_INVARIANT,
                         "the example lacks the set-up " + test.text().operation(missing.operation())
-                                + ": send it first, as \"" + Send.nameOf(missing.sender(), List.of()) + "\"",
+                                + ": send it first, as \"" + Send.nameOf(missing.sender(), List.of())
+                                + "\", or use exampleAfterSetUp",
                         List.of()));
         finish();
         check.run();
-        listener.ended(services());
+        reportOpenGoals(listener);
+    }
+
+    void reportOpenGoals(Sequences.Listener listener) {
+        oracle.reportOpenGoals(listener);
+    }
+
+    /** The names of the conditions of {@link ServiceSim#sometimes} that are true now. */
+    List<String> trueConditions() {
+        return oracle.trueConditions();
+    }
+
+    /** The calls, events and timer runs of all services since the last call. */
+    List<ServiceEffect> takeEffects() {
+        return oracle.takeEffects();
+    }
+
+    /** One line for each entry of a service. */
+    List<String> describeState(String service) {
+        return Stream.ofNullable(services().get(service))
+                .flatMap(StateEntry::allOf)
+                .map(entry -> test.text().entry(service, entry))
+                .toList();
     }
 
     Optional<ValuePart> find(Reference reference) {
@@ -275,6 +328,7 @@ final class SequenceRun {
             orderCommandsOfParties();
             reply = oracle.lastReply();
         }
+        afterStatement.run();
         return new Result(step, operation, reply, test.text().answerPart(operation, reply), isGoverned);
     }
 
@@ -298,6 +352,7 @@ final class SequenceRun {
                     step.isOutage() ? CoreCommands.clockReadingAfterOutage(micros) : CoreCommands.clockReading(micros));
             dueWork.put(micros, oracle.lastDueWork());
         }
+        afterStatement.run();
     }
 
     private void orderAsReplica(ByteString command) {
@@ -344,14 +399,19 @@ final class SequenceRun {
         return oracle.executor().state().nextDueMicros();
     }
 
-    /** The due time of the pending timer that the service under test has set last; 0 if there is none. */
-    long newestTimerMicros() {
-        return Stream.ofNullable(services().get(test.mount().name()))
-                .flatMap(service -> StateEntry.timersOf(service).stream())
+    /** The pending timers of the service under test, in the order of their due times. */
+    List<StateEntry> timers() {
+        Service tested = services().get(test.mount().name());
+        return tested == null ? List.of() : StateEntry.timersOf(tested);
+    }
+
+    /** The due times of those timers, beginning with the timer that was set last. */
+    List<Long> newestTimerMicros() {
+        return timers().stream()
                 .map(ServiceOracle::keyOf)
-                .max(Comparator.comparingLong(StateEntry.Timer::number))
+                .sorted(Comparator.comparingLong(StateEntry.Timer::number).reversed())
                 .map(StateEntry.Timer::dueMicros)
-                .orElse(0L);
+                .toList();
     }
 
     boolean hasFailed() {

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.service.SequenceStep.Advance;
@@ -36,6 +37,17 @@ final class SequenceShrinker {
     /** Only a sequence up to this length gets the passes that try each pair of steps, or each value of each step. */
     private static final int SHORT_LENGTH = 24;
 
+    /** The last passes only tidy the report. They have this budget even if the others have used up theirs. */
+    private static final int FINAL_STEPS_MAX = 15_000;
+
+    /** Turns with more commands than this get other random choices, because one concession can replace all votes of a panel. */
+    private static final int LONG_PLAY = 8;
+
+    private static final int OTHER_SEEDS = 32;
+
+    /** Each request of the set-up costs one more run, so a long set-up is tried only from its end. */
+    private static final int SET_UP_TRIES_MAX = 64;
+
     private static final List<Long> TIME_UNITS_MICROS =
             List.of(ScalarGenerator.DAY_MICROS, 3_600_000_000L, 60_000_000L, 1_000_000L, 1_000L);
 
@@ -48,7 +60,7 @@ final class SequenceShrinker {
     private int stepsLeft = STEPS_MAX;
     private boolean hasImproved;
 
-    /** @param newRun begins a run with this many clients */
+    /** @param newRun creates a run with this many clients, which has not begun */
     SequenceShrinker(SequenceRun failing, IntFunction<SequenceRun> newRun, ValueSimplifier values, int clientsMin) {
         this.clientsMin = clientsMin;
         this.smallest = failing;
@@ -84,15 +96,111 @@ final class SequenceShrinker {
                 simplifyValues();
             }
             deleteRanges(1);
+            shortenPlays();
             if (steps().size() <= SHORT_LENGTH) {
                 deletePairs();
                 deleteAndRenumber();
                 simplifyValues();
                 simplifyTimes();
+                replaceReusedValues();
                 accepts(GeneratedIds.link(smallest, /* isShrunk= */ true));
             }
         } while (hasImproved && stepsLeft > 0);
+        stepsLeft = FINAL_STEPS_MAX;
+        accepts(GeneratedIds.linkForReport(smallest));
+        deleteIdleParticipants();
         return smallest;
+    }
+
+    /**
+     * The positions of the set-up requests without which the smallest sequence has the same answers and the same message. It is
+     * empty if the set-up itself fails.
+     */
+    Set<Integer> needlessSetUp() {
+        SortedSet<Integer> needless = new TreeSet<>();
+        int count = steps().isEmpty() && smallest.finalSteps().isEmpty()
+                ? 0
+                : smallest.setUp().size();
+        for (int position = count - 1; position >= Math.max(0, count - SET_UP_TRIES_MAX); position--) {
+            needless.add(position);
+            SequenceRun run = newRun.apply(clients()).withoutSetUp(needless).begin();
+            steps().forEach(run::apply);
+            if (!outcomeOf(run.finish()).equals(outcomeOf(smallest))) {
+                needless.remove(position);
+            }
+        }
+        return needless;
+    }
+
+    private static List<?> outcomeOf(SequenceRun run) {
+        return List.of(
+                run.violation().map(found -> symptomOf(found) + found.what()),
+                run.results().stream()
+                        .skip(run.setUp().size())
+                        .map(result -> result.reply().status())
+                        .toList());
+    }
+
+    private void shortenPlays() {
+        for (SequenceStep play : steps().stream()
+                .filter(SequenceStep.Act.class::isInstance)
+                .distinct()
+                .toList()) {
+            for (int seed = 0; seed < OTHER_SEEDS && commandCountOf(play) > LONG_PLAY; seed++) {
+                SequenceStep other = new SequenceStep.Act(((SequenceStep.Act) play).participants(), seed);
+                int before = smallest.requestCount();
+                accepts(
+                        clients(),
+                        steps().stream()
+                                .map(step -> step.equals(play) ? other : step)
+                                .toList(),
+                        run -> run.requestCount() < before - LONG_PLAY / 2);
+            }
+        }
+    }
+
+    private int commandCountOf(SequenceStep play) {
+        return IntStream.range(0, steps().size())
+                .filter(at -> steps().get(at).equals(play))
+                .map(at -> smallest.actResults().get(at).size())
+                .sum();
+    }
+
+    /** A turn has the commands of all sensors or arbiters. This makes each command a step, and deletes those that do not matter. */
+    private void deleteIdleParticipants() {
+        List<SequenceStep> single = new ArrayList<>();
+        int id = sends().stream().mapToInt(Send::id).max().orElse(0);
+        for (int at = 0; at < steps().size(); at++) {
+            if (!(steps().get(at) instanceof SequenceStep.Act)) {
+                single.add(steps().get(at));
+            }
+            for (SequenceRun.Result result : smallest.actResults().get(at)) {
+                single.add(new Send(++id, result.step().client(), result.step().request(), Map.of()));
+            }
+        }
+        if (accepts(single)) {
+            deleteKinds();
+            for (int sender :
+                    sends().stream().map(Send::client).distinct().toList().reversed()) {
+                deleteAll(step -> step instanceof Send send && send.client() == sender);
+            }
+            deleteRanges(1);
+        }
+    }
+
+    /** The generator reuses parts of answers for any field. If the simplest value fails too, the request does not depend on that answer. */
+    private void replaceReusedValues() {
+        for (Send step : sends()) {
+            for (ValuePart part : step.parts()) {
+                if ((part.value() instanceof String || part.value() instanceof Number)
+                        && step.references().containsKey(part.path())) {
+                    for (Object value : Iterables.limit(values.simpler(part), 1)) {
+                        accepts(changed(
+                                steps(), send -> send.id() == step.id() ? send.replacing(part.path(), value) : send));
+                    }
+                }
+            }
+        }
     }
 
     private List<SequenceStep> steps() {
@@ -111,15 +219,20 @@ final class SequenceShrinker {
         return !candidate.equals(steps()) && accepts(clients(), candidate);
     }
 
-    /** Adopts the candidate if it still fails. */
     private boolean accepts(int clients, List<SequenceStep> candidate) {
+        return accepts(clients, candidate, _ -> true);
+    }
+
+    /** Adopts the candidate if it still fails, and its run is an improvement. */
+    private boolean accepts(int clients, List<SequenceStep> candidate, Predicate<SequenceRun> isBetter) {
         if (stepsLeft <= 0 || !tried.add(List.of(clients, candidate))) {
             return false;
         }
-        SequenceRun run = newRun.apply(clients);
+        SequenceRun run = newRun.apply(clients).begin();
         candidate.forEach(run::apply);
         boolean fails =
-                run.finish().violation().map(SequenceShrinker::symptomOf).equals(Optional.of(symptom));
+                run.finish().violation().map(SequenceShrinker::symptomOf).equals(Optional.of(symptom))
+                        && isBetter.test(run);
         stepsLeft -= STEPS_PER_START
                 + run.setUp().size()
                 + run.steps().size()
@@ -190,9 +303,7 @@ final class SequenceShrinker {
                 .toList();
         accepts(changed(
                 steps(),
-                send -> send.references().isEmpty()
-                                && !sources.contains(send.id())
-                                && !send.equals(all.getLast())
+                send -> send.references().isEmpty() && !sources.contains(send.id()) && !send.equals(all.getLast())
                         ? new Send(send.id(), send.client(), first.orElse(send.request()), Map.of())
                         : send));
     }
@@ -255,6 +366,7 @@ final class SequenceShrinker {
         for (Send one : steps().size() <= SHORT_LENGTH ? sends() : List.<Send>of()) {
             accepts(changed(steps(), send -> send.id() == one.id() ? send.from(0) : send));
         }
+        closeGapsBetweenClients();
         int needed = clients();
         while (needed > clientsMin && !isMentioned(needed - 1)) {
             needed--;
@@ -262,6 +374,27 @@ final class SequenceShrinker {
         if (needed < clients()) {
             accepts(needed, steps());
         }
+    }
+
+    /** Gives the roles of the last clients to those that have none, so that the run can do without the last ones. */
+    private void closeGapsBetweenClients() {
+        for (int last = clients() - 1; last >= clientsMin; last--) {
+            for (int idle = 0; idle < last && isMentioned(last); idle++) {
+                if (!isMentioned(idle)) {
+                    accepts(withClientReplaced(last, idle));
+                }
+            }
+        }
+    }
+
+    private List<SequenceStep> withClientReplaced(int old, int next) {
+        ClientId id = ServiceWorkload.client(old).id();
+        return changed(
+                steps(),
+                send -> replacing(
+                        send.client() == old ? send.from(next) : send,
+                        part -> part.value().equals(id),
+                        ServiceWorkload.client(next).id()));
     }
 
     private boolean isMentioned(int client) {

@@ -10,11 +10,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.FaultKind;
-import org.kingcobra.sim.internal.check.OutcomeListener;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.Scenario;
@@ -38,6 +39,53 @@ public final class Sequences {
      */
     public record Isolation(Supplier<Workload> oracle, IntFunction<Workload> replica) {}
 
+    /**
+     * Something that a test must reach before it may pass.
+     *
+     * @param name that of a command, a timer or a condition, or the simple name of the class of an event or a request
+     */
+    public record Goal(Kind kind, String name) {
+        /** A handler is reached by having an effect, a postcondition by running, and a condition by being true. */
+        public enum Kind {
+            COMMAND,
+            TIMER,
+            LISTENER,
+            POSTCONDITION,
+            CONDITION
+        }
+
+        @Override
+        public String toString() {
+            return switch (kind) {
+                case COMMAND -> "the command " + name;
+                case TIMER -> "the timer " + name;
+                case LISTENER -> "the listener of " + name;
+                case POSTCONDITION -> "the check after(" + name + ".class, ...)";
+                case CONDITION -> "sometimes(\"" + name + "\", ...)";
+            };
+        }
+    }
+
+    /** Learns what the runs of a test have reached. */
+    @FunctionalInterface
+    public interface Listener {
+        /** Ignores all runs. */
+        Listener NONE = (_, _, _, _) -> {};
+
+        /** Receives each request of a sequence that has passed. The requests of simulated participants count as set-up. */
+        void answered(Object request, RequestedOperation operation, Reply reply, boolean isSetUp);
+
+        /** Receives the goals that a sequence, an example or a schedule has not reached. */
+        default void ended(Set<Goal> missed) {}
+    }
+
+    /**
+     * Hand-written or pasted steps.
+     *
+     * @param followsSetUp whether the simulator sends the test's set-up first. Otherwise the steps must send it
+     */
+    public record Example(int clients, boolean followsSetUp, Consumer<ServiceHarness> steps) {}
+
     /** A sequence that violates an invariant. */
     public final class Failure {
         private final SequenceRun run;
@@ -49,13 +97,16 @@ public final class Sequences {
         /** Shrinks the sequence, and returns its report. The text begins with "violates". */
         public String shrink() {
             ValueSimplifier values = new SequenceGenerator(test, run, 0).sample();
-            SequenceRun smallest = new SequenceShrinker(
-                            run,
-                            clients -> begin(clients, run.hasReplica()),
-                            values,
-                            fixedSize.map(Size::clients).orElse(1))
-                    .shrink();
-            return String.join("\n", new SequenceReport(smallest, test).lines(run));
+            SequenceShrinker shrinker = new SequenceShrinker(
+                    run,
+                    clients -> create(clients, run.hasReplica()),
+                    values,
+                    fixedSize.map(Size::clients).orElse(1));
+            SequenceRun smallest = shrinker.shrink();
+            Set<Integer> needlessSetUp = shrinker.needlessSetUp();
+            StepNotes notes = StepNotes.record(
+                    test, smallest, create(smallest.view().clients().size(), run.hasReplica()));
+            return String.join("\n", new SequenceReport(smallest, test, notes, needlessSetUp).lines(run));
         }
     }
 
@@ -78,6 +129,7 @@ public final class Sequences {
     private final TestSpec test;
     private final Optional<Size> fixedSize;
     private final Isolation classes;
+    private Runnable heartbeat = () -> {};
 
     /**
      * Creates the sequences of a test.
@@ -89,6 +141,19 @@ public final class Sequences {
         this.fixedSize = fixedSize;
         this.test = ServiceWorkload.testOf(workload);
         this.classes = classes;
+    }
+
+    /** Calls an observer after each step, also during a search or while a failure is shrunk. It cannot influence a run. */
+    public Sequences observedBy(Runnable observer) {
+        heartbeat = observer;
+        return this;
+    }
+
+    /** The same workload, which also reports the goals that each schedule has missed if it is from {@link ServiceSim#workload}. */
+    public static Workload reporting(Workload workload, Listener listener) {
+        return workload instanceof ServiceWorkload typed
+                ? new ServiceWorkload(typed.settings(), typed.steps(), listener)
+                : workload;
     }
 
     /** The classes that implement the services of a workload from {@link ServiceSim#workload}. */
@@ -116,23 +181,26 @@ public final class Sequences {
                 && !typed.test().participants().isEmpty();
     }
 
+    private SequenceRun create(int clients, boolean hasReplica) {
+        SequenceRun run = new SequenceRun(test, classes, clients).observedBy(heartbeat);
+        return hasReplica || test.isUpgraded() ? run.withReplica() : run;
+    }
+
     private SequenceRun begin(int clients, boolean hasReplica) {
-        SequenceRun run = new SequenceRun(test, classes, clients);
-        return (hasReplica || test.isUpgraded() ? run.withReplica() : run).begin();
+        return create(clients, hasReplica).begin();
     }
 
     /**
      * Generates and runs one sequence, or one search of several. Equal arguments give equal sequences.
      *
      * @param number the sequence's position among those of the seed, from 1
-     * @param wanted the names of the commands, timers and events that earlier sequences have not reached
+     * @param wanted the names of the goals that earlier sequences have not reached
      * @param faults {@code RESTART} allows restarts, and {@code CLIENT} allows duplicated commands
      */
-    public Optional<Failure> run(
-            long seed, int number, Set<String> wanted, Set<FaultKind> faults, OutcomeListener listener) {
+    public Optional<Failure> run(long seed, int number, Set<String> wanted, Set<FaultKind> faults, Listener listener) {
         long own = RandomStream.named(seed, "sequence " + number).nextLong();
         if (number % (wanted.isEmpty() ? SEARCH_EVERY : WANTED_SEARCH_EVERY) == FIRST_SEARCH) {
-            return search(new WorkflowSearch(test, own, 1), wanted, faults, listener);
+            return search(WorkflowSearch.ofSequence(test, own), wanted, faults, listener);
         }
         Size size = fixedSize.orElseGet(() -> SequenceGenerator.sizeOf(test, own, number));
         SequenceRun run = begin(size.clients(), number % REPLICA_EVERY == 1);
@@ -141,19 +209,20 @@ public final class Sequences {
     }
 
     private Optional<Failure> search(
-            WorkflowSearch search, Set<String> wanted, Set<FaultKind> faults, OutcomeListener listener) {
+            WorkflowSearch search, Set<String> wanted, Set<FaultKind> faults, Listener listener) {
         Optional<Failure> failure = Optional.empty();
         for (int number = 1; failure.isEmpty() && search.goesOn(); number++) {
             long seed = search.nextSeed();
-            int clients = fixedSize
-                    .map(Size::clients)
+            Optional<Landmarks.Trail> trail = search.nextTrail();
+            int clients = trail.map(Landmarks.Trail::clients)
+                    .or(() -> fixedSize.map(Size::clients))
                     .orElse(RandomStream.named(seed, "size").pick(WORKFLOW_CLIENTS));
             Optional<Integer> quota = fixedSize.map(Size::operations);
             SequenceRun run = begin(clients, number % SEARCH_REPLICA_EVERY == 0);
             SequenceGenerator steps = new SequenceGenerator(test, run, seed).begin(faults);
             List<Integer> all = IntStream.range(0, clients).boxed().toList();
             boolean hasWalked = search.walk(
-                            run, steps, new WorkflowSearch.Scope(all, quota, wanted, /* isOpening= */ false))
+                            steps, new WorkflowSearch.Scope(all, quota, wanted, /* isOpening= */ false), trail)
                     .isPresent();
             steps.generate(
                     quota.orElse(hasWalked ? REQUESTS_AFTER_WALKS : Size.DEFAULT.operations()), quota.isPresent());
@@ -162,7 +231,7 @@ public final class Sequences {
         return failure;
     }
 
-    private Optional<Failure> finish(SequenceRun run, OutcomeListener listener) {
+    private Optional<Failure> finish(SequenceRun run, Listener listener) {
         test.cost().count(run.finish());
         if (run.hasFailed()) {
             return Optional.of(new Failure(run));
@@ -178,16 +247,19 @@ public final class Sequences {
                 .values()
                 .forEach(result -> listener.answered(
                         result.step().request(), result.operation(), result.reply(), /* isSetUp= */ true));
-        listener.ended(run.services());
+        run.reportOpenGoals(listener);
         return Optional.empty();
     }
 
     /** Repeats the requests of a failing schedule as a sequence, if need be with restarts. It is empty if the failure needs more. */
     public Optional<Failure> reproduce(Scenario scenario) {
         List<SequenceStep> steps = new ArrayList<>();
-        Optional<String> symptom = Simulation.run(scenario, new ServiceWorkload(() -> test, steps::add)).violations().stream()
-                .findFirst()
-                .map(SequenceShrinker::symptomOf);
+        Optional<String> symptom =
+                Simulation.run(scenario, new ServiceWorkload(() -> test, steps::add, Listener.NONE))
+                        .violations()
+                        .stream()
+                        .findFirst()
+                        .map(SequenceShrinker::symptomOf);
         for (boolean restarts : List.of(false, true)) {
             SequenceRun run = begin(scenario.load().clients(), /* hasReplica= */ true);
             for (SequenceStep step : steps) {
@@ -209,10 +281,9 @@ public final class Sequences {
      *
      * @throws AssertionError from the step that violates an invariant
      */
-    public void runExample(String name, int clients, Consumer<ServiceHarness> example, OutcomeListener listener) {
+    public void runExample(String name, Example example, Listener listener) {
         try {
-            new SequenceRun(test, classes, clients)
-                    .withReplica()
+            create(example.clients(), /* hasReplica= */ true)
                     .runExample(
                             example,
                             listener,

@@ -2,11 +2,17 @@ package org.kingcobra.sim.service;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableMap;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Request;
 
@@ -34,15 +40,23 @@ import org.kingcobra.bft.Request;
 @API(status = API.Status.STABLE)
 public final class ServiceModel<M> {
     /** The checks of one run, which share its model. */
-    record Checks(Consumer<Call<?, ?>> afterEach, Consumer<ServiceView> always, Consumer<ServiceView> atEnd) {}
+    record Checks(
+            Consumer<Call<?, ?>> afterEach,
+            Consumer<ServiceView> always,
+            Consumer<ServiceView> atEnd,
+            Map<String, Predicate<ServiceView>> sometimes) {}
 
     private final Supplier<? extends M> initial;
     private final Runnable onChange;
+    private final Consumer<String> checkNewCondition;
+    private final Map<String, BiPredicate<? super M, ServiceView>> sometimes = new LinkedHashMap<>();
+    private final List<Class<?>> checkedRequests = new ArrayList<>();
     private final List<BiConsumer<? super M, Call<?, ?>>> afterEach = new ArrayList<>();
     private final List<BiConsumer<? super M, ServiceView>> always = new ArrayList<>();
     private final List<BiConsumer<? super M, ServiceView>> atEnd = new ArrayList<>();
 
-    ServiceModel(Supplier<? extends M> initial, Runnable onChange) {
+    ServiceModel(Supplier<? extends M> initial, Runnable onChange, Consumer<String> checkNewCondition) {
+        this.checkNewCondition = checkNewCondition;
         this.initial = initial;
         this.onChange = onChange;
     }
@@ -59,6 +73,7 @@ public final class ServiceModel<M> {
     @SuppressWarnings("unchecked") // The request is a Q, so its answer is an R.
     public <Q extends Request<R>, R> ServiceModel<M> after(
             Class<Q> request, BiConsumer<? super M, ? super Call<Q, R>> check) {
+        checkedRequests.add(request);
         return afterEach((model, call) -> {
             if (request.isInstance(call.request())) {
                 check.accept(model, (Call<Q, R>) call);
@@ -104,6 +119,30 @@ public final class ServiceModel<M> {
         return this;
     }
 
+    /**
+     * States a situation that the test must reach, as {@link ServiceSim#sometimes(String, Predicate)} does. Use it for a
+     * situation that only the model knows, such as a refused request.
+     *
+     * @param name describes the situation in the test's output
+     * @param condition receives the model and a view of all services
+     * @return this configuration
+     * @throws IllegalArgumentException if the name is blank, or the test already has a condition of this name
+     */
+    public ServiceModel<M> sometimes(String name, BiPredicate<? super M, ServiceView> condition) {
+        checkNewCondition.accept(name);
+        sometimes.put(name, condition);
+        onChange.run();
+        return this;
+    }
+
+    boolean hasCondition(String name) {
+        return sometimes.containsKey(name);
+    }
+
+    Stream<Class<?>> checkedRequests() {
+        return checkedRequests.stream();
+    }
+
     boolean checksAtEnd() {
         return !atEnd.isEmpty();
     }
@@ -113,12 +152,16 @@ public final class ServiceModel<M> {
         var ofCalls = List.copyOf(afterEach);
         var ofStates = List.copyOf(always);
         var ofEnd = List.copyOf(atEnd);
+        var conditions = ImmutableMap.copyOf(sometimes);
         return () -> {
             M model = requireNonNull(initial.get(), "expected a model from its supplier, got null");
+            Map<String, Predicate<ServiceView>> bound = new LinkedHashMap<>();
+            conditions.forEach((name, condition) -> bound.put(name, view -> condition.test(model, view)));
             return new Checks(
                     call -> ofCalls.forEach(check -> cost.time("after", () -> check.accept(model, call))),
                     view -> ofStates.forEach(check -> cost.time("always", () -> check.accept(model, view))),
-                    view -> ofEnd.forEach(check -> cost.time("atEnd", () -> check.accept(model, view))));
+                    view -> ofEnd.forEach(check -> cost.time("atEnd", () -> check.accept(model, view))),
+                    bound);
         };
     }
 }

@@ -13,8 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -77,6 +79,8 @@ public final class ServiceSim<S> {
     private final List<Consumer<ServiceView>> always = new ArrayList<>();
     private final List<Consumer<ServiceView>> atEnd = new ArrayList<>();
     private final List<Consumer<Call<?, ?>>> afterEach = new ArrayList<>();
+    private final Map<String, Predicate<ServiceView>> sometimes = new LinkedHashMap<>();
+    private final List<Class<?>> checkedRequests = new ArrayList<>();
     private final List<ServiceModel<?>> models = new ArrayList<>();
     private final List<Class<?>> untested = new ArrayList<>();
     private final List<Class<? extends Throwable>> expected = new ArrayList<>();
@@ -332,7 +336,52 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * Adds a postcondition for one type of request, which is checked whether the request succeeded or was refused.
+     * States a situation that the test must reach, such as a paid penalty. An invariant about that situation says nothing
+     * until then. The search continues from the states in which the condition has become true. If it is never true, the test
+     * searches longer, and then fails.
+     *
+     * <pre>{@code
+     * sim.service(Tickets::new)
+     *         .setUp(new Tickets.Offer("a", 5))
+     *         .sometimes("a show is sold out", tickets -> tickets.leftFor("a").tickets() == 0);
+     * }</pre>
+     *
+     * @param name describes the situation in the test's output
+     * @param condition inspects the service without modifying it, at the same points as {@link #always(Consumer)}
+     * @return this test
+     * @throws IllegalArgumentException if the name is blank, or the test already has a condition of this name
+     */
+    public ServiceSim<S> sometimes(String name, Predicate<? super S> condition) {
+        return sometimes(name, (service, _) -> condition.test(service));
+    }
+
+    /**
+     * States a situation that spans several services, and that the test must reach as in
+     * {@link #sometimes(String, Predicate)}.
+     *
+     * @param name describes the situation in the test's output
+     * @param condition inspects the service and a view of all services without modifying them
+     * @return this test
+     * @throws IllegalArgumentException if the name is blank, or the test already has a condition of this name
+     */
+    public ServiceSim<S> sometimes(String name, BiPredicate<? super S, ServiceView> condition) {
+        checkNewCondition(name);
+        sometimes.put(name, view -> condition.test(view.service(type), view));
+        return changed();
+    }
+
+    /** Two conditions of one name could not be told apart, so one of them would hide that the other is never true. */
+    private void checkNewCondition(String name) {
+        checkArgument(!name.isBlank(), "expected a name that describes the condition, got a blank one");
+        checkArgument(
+                !sometimes.containsKey(name) && models.stream().noneMatch(model -> model.hasCondition(name)),
+                "the test already has a condition named \"%s\": give each one its own name",
+                name);
+    }
+
+    /**
+     * Adds a postcondition for one type of request, which is checked whether the request succeeded or was refused. The test
+     * fails if this check never runs, unless the class is {@linkplain #untested untested}.
      *
      * @param <Q> the type of the request
      * @param <R> the type of its answer
@@ -343,6 +392,7 @@ public final class ServiceSim<S> {
      */
     @SuppressWarnings("unchecked") // The request is a Q, so its answer is an R.
     public <Q extends Request<R>, R> ServiceSim<S> after(Class<Q> request, Consumer<? super Call<Q, R>> check) {
+        checkedRequests.add(request);
         return afterEach(call -> {
             if (request.isInstance(call.request())) {
                 check.accept((Call<Q, R>) call);
@@ -393,7 +443,7 @@ public final class ServiceSim<S> {
      * @return the object on which to declare the checks that use this model
      */
     public <M> ServiceModel<M> model(Supplier<M> initial) {
-        ServiceModel<M> model = new ServiceModel<>(initial, this::changed);
+        ServiceModel<M> model = new ServiceModel<>(initial, this::changed, this::checkNewCondition);
         models.add(model);
         changed();
         return model;
@@ -401,7 +451,9 @@ public final class ServiceSim<S> {
 
     /**
      * Declares commands, timers or listeners that this test need not reach. By default, a test fails if one of them has
-     * never run to its end, because the invariants then say nothing about it. Clients may still send such a command.
+     * never had an effect, because the invariants then say nothing about it. An effect is a change of any service's state, a
+     * published event, or a timer that is set or cancelled. Clients may still send such a command, and its
+     * {@linkplain #after postconditions} need not run.
      *
      * @param first the class of a command, of a timer, or of the event of a listener. It also stands for the classes
      *     nested in it, so {@code Disputes.class} exempts the handling of verdicts
@@ -493,7 +545,10 @@ public final class ServiceSim<S> {
                 List.copyOf(always),
                 List.copyOf(afterEach),
                 List.copyOf(atEnd),
+                ImmutableMap.copyOf(sometimes),
                 models.stream().map(model -> model.checks(cost)).toList(),
+                Stream.concat(checkedRequests.stream(), models.stream().flatMap(ServiceModel::checkedRequests))
+                        .toList(),
                 !atEnd.isEmpty() || models.stream().anyMatch(ServiceModel::checksAtEnd));
     }
 }

@@ -34,6 +34,7 @@ import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.SimEvent.Read;
+import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.OperationText;
@@ -49,8 +50,10 @@ import org.kingcobra.sim.workload.Workload;
  *
  * @param settings gives the newest settings of the test
  * @param steps gets all that the oracle executes after the set-up, as the steps of a sequence
+ * @param listener gets the goals that a schedule has not reached
  */
-record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps) implements Workload {
+record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps, Sequences.Listener listener)
+        implements Workload {
     static final Identity OPERATOR = Identities.wellKnown("operator");
 
     /** A run takes some seconds of virtual time. Clocks run faster in some, so that timers of minutes or days fire too. */
@@ -68,7 +71,7 @@ record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps
             .toList();
 
     ServiceWorkload(Supplier<TestSpec> settings) {
-        this(settings, _ -> {});
+        this(settings, _ -> {}, Sequences.Listener.NONE);
     }
 
     TestSpec test() {
@@ -106,7 +109,8 @@ record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps
     static RequestedOperation operationOf(@Nullable Object request) {
         return switch (request) {
             case RequestedOperation operation -> operation;
-            case Request<?> _, Message _ -> RequestedOperation.of(request);
+            case Request<?> typed -> RequestedOperation.of(typed);
+            case Message message -> RequestedOperation.of(message);
             case null, default ->
                 throw new IllegalArgumentException(
                         "expected a Command, a Query, a protobuf message or a RequestedOperation, got " + request);
@@ -151,7 +155,9 @@ record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps
     }
 
     private int scriptedClients() {
-        return 1 + test().participantKeys().size() + Math.max(1, test().partyNames().size());
+        return 1
+                + test().participantKeys().size()
+                + Math.max(1, test().partyNames().size());
     }
 
     private int firstAuthorityKey(int generatingClients) {
@@ -198,8 +204,9 @@ record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps
         private final Parties parties;
         private final ServiceOracle oracle;
         private final ScriptedClient operator = new ScriptedClient();
-        private final List<ScriptedClient> participants =
-                test().participantKeys().stream().map(key -> new ScriptedClient()).toList();
+        private final List<ScriptedClient> participants = test().participantKeys().stream()
+                .map(key -> new ScriptedClient())
+                .toList();
         private final Map<ClientId, Draw> draws = new TreeMap<>();
         /** By client, the commands that simulated participants send with its key. They go out with its next envelope. */
         private final ListMultimap<Integer, RequestedOperation> lent = LinkedListMultimap.create();
@@ -333,7 +340,12 @@ record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps
                             .ifPresent(draw -> test().text().ifDone(read.operation(), read.reply(), draw::remember));
                 }
             };
-            return List.of(new OracleCheck(oracle, findings), readAnswers);
+            Check openGoals = event -> {
+                if (event instanceof RunEnded) {
+                    oracle.reportOpenGoals(listener);
+                }
+            };
+            return List.of(new OracleCheck(oracle, findings), readAnswers, openGoals);
         }
     }
 

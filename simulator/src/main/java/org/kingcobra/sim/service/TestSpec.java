@@ -1,5 +1,6 @@
 package org.kingcobra.sim.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.request.RequestedOperation;
@@ -58,14 +60,18 @@ record TestSpec(
     /**
      * The checks that the test has declared.
      *
+     * @param sometimes by name, the conditions that some run must make true
      * @param models each supplier creates a model for one run
+     * @param checkedRequests the classes for which the test or one of its models has a postcondition
      * @param waitForTimers whether the test or one of its models checks the final state
      */
     record Checks(
             List<Consumer<ServiceView>> always,
             List<Consumer<Call<?, ?>>> afterEach,
             List<Consumer<ServiceView>> atEnd,
+            Map<String, Predicate<ServiceView>> sometimes,
             List<Supplier<ServiceModel.Checks>> models,
+            List<Class<?>> checkedRequests,
             boolean waitForTimers) {}
 
     /** The services of the simulated group. Decoding their declarations and checking their code are slow, so each happens once. */
@@ -114,6 +120,27 @@ record TestSpec(
             Services.checkDeterminism(mounts());
             deployment.isChecked = true;
         }
+        for (Class<?> checked : requiredPostconditions()) {
+            List<Class<?>> declared = text().requestClasses();
+            checkArgument(
+                    declared.stream().anyMatch(checked::isAssignableFrom),
+                    "the check after(%s.class, ...) can never run, because no service of this test declares %s. %s",
+                    checked.getSimpleName(),
+                    checked.getName(),
+                    declared.stream()
+                            .filter(other -> other.getSimpleName().equals(checked.getSimpleName()))
+                            .map(other -> "Import " + other.getName() + " instead")
+                            .findFirst()
+                            .orElse("Add its service with .with(...), or remove the check"));
+        }
+    }
+
+    /** The classes of the requests whose postconditions must run. */
+    List<Class<?>> requiredPostconditions() {
+        return checks.checkedRequests.stream()
+                .filter(type -> !untested.contains(type))
+                .distinct()
+                .toList();
     }
 
     Workload workload() {

@@ -1,8 +1,10 @@
 package org.kingcobra.sim.service;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,11 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.GroupState;
+import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
@@ -27,6 +32,9 @@ import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /** The oracle's executed commands, and the lines of a report that show them as records. Texts are made only for a report. */
 final class Transcript {
+    /** The title of the section that lists the entries of the services. */
+    static final String STATE = "state:";
+
     private static final int STEPS_SHOWN = 10;
     private static final int ENTRIES_SHOWN = 10;
     private static final String INDENT = "    ";
@@ -72,37 +80,45 @@ final class Transcript {
         return lines;
     }
 
+    /** The entries of the user's services. The standard services would fill the screen with their coins and members. */
     List<String> state(GroupState state) {
-        return section("state:", entries(state));
+        Map<String, Service> shown = Maps.filterEntries(
+                state.activeServices(), service -> service.getKey().equals(tested) || !isStandard(service.getValue()));
+        return section(STATE, entries(shown), ENTRIES_SHOWN);
+    }
+
+    static boolean isStandard(@Nullable Service service) {
+        return service instanceof Dispatcher typed && typed.isStandard();
     }
 
     /** The entries that only one of two states has. */
     List<String> difference(GroupState alone, GroupState replica, int replicaId) {
-        Set<String> expected = entries(alone);
-        Set<String> actual = entries(replica);
+        Set<String> expected = entries(alone.activeServices());
+        Set<String> actual = entries(replica.activeServices());
         String name = replicaId == Violation.NOWHERE ? "the replica" : "replica " + replicaId;
-        List<String> lines = section("only " + name + " has:", Sets.difference(actual, expected));
-        lines.addAll(section("only the service alone has:", Sets.difference(expected, actual)));
+        List<String> lines = section("only " + name + " has:", Sets.difference(actual, expected), ENTRIES_SHOWN);
+        lines.addAll(section("only the service alone has:", Sets.difference(expected, actual), ENTRIES_SHOWN));
         return lines;
     }
 
-    private Set<String> entries(GroupState state) {
+    private Set<String> entries(Map<String, Service> services) {
         Set<String> entries = new LinkedHashSet<>();
-        state.activeServices().entrySet().stream()
+        services.entrySet().stream()
                 .sorted(Comparator.comparing(service -> !service.getKey().equals(tested)))
                 .forEachOrdered(service -> StateEntry.allOf(service.getValue())
                         .forEach(entry -> entries.add(text.entry(service.getKey(), entry))));
         return entries;
     }
 
-    private static List<String> section(String title, Set<String> entries) {
+    /** A title and the first entries; no line if there is no entry. */
+    static List<String> section(String title, Collection<String> entries, int shownMax) {
         List<String> lines = new ArrayList<>();
         if (!entries.isEmpty()) {
             lines.add(title);
         }
-        entries.stream().limit(ENTRIES_SHOWN).forEach(entry -> lines.add(INDENT + entry));
-        if (entries.size() > ENTRIES_SHOWN) {
-            lines.add(INDENT + "and " + (entries.size() - ENTRIES_SHOWN) + " more");
+        entries.stream().limit(shownMax).forEach(entry -> lines.add(INDENT + entry));
+        if (entries.size() > shownMax) {
+            lines.add(INDENT + "and " + (entries.size() - shownMax) + " more");
         }
         return lines;
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -108,6 +109,21 @@ final class ValuePart {
         return label;
     }
 
+    /** Whether the value is a record of a sealed interface. */
+    boolean isUnionCase() {
+        return isUnionCase;
+    }
+
+    /** Whether the value is a record, whose components are its {@link #children}. */
+    boolean hasFields() {
+        return shape instanceof Struct && !(value instanceof Duration || value instanceof Instant);
+    }
+
+    /** Whether this value, or one that contains it, is an instance of one of these types. */
+    boolean isWithin(Set<Class<?>> types) {
+        return types.stream().anyMatch(type -> type.isInstance(value)) || (parent != null && parent.isWithin(types));
+    }
+
     /** @param wanted the {@link Label#subject} of a field */
     Relation relationTo(String wanted) {
         boolean isWholeAnswer = label.name().isEmpty();
@@ -131,7 +147,8 @@ final class ValuePart {
     private List<ValuePart> children(int elementsMax) {
         List<ValuePart> children = new ArrayList<>();
         switch (shape) {
-            case Struct struct when !(value instanceof Duration || value instanceof Instant) -> {
+            case Struct struct
+            when hasFields() -> {
                 for (Shape.Field field : struct.fields()) {
                     Label name = struct.type() == Map.Entry.class
                             ? label
@@ -150,7 +167,8 @@ final class ValuePart {
                 }
             }
             case OptionalOf(Shape element) ->
-                ((Optional<?>) value).ifPresent(content -> children.add(new ValuePart(this, 0, label, element, content)));
+                ((Optional<?>) value)
+                        .ifPresent(content -> children.add(new ValuePart(this, 0, label, element, content)));
             default -> {}
         }
         return children;

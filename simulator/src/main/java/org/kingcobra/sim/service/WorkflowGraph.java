@@ -32,20 +32,36 @@ final class WorkflowGraph {
 
     /** One move from one stage. */
     static final class Edge {
-        /** @param choices the enums and booleans of the command, such as whether it approves or rejects */
+        /** @param choices the enums, sealed cases and booleans of the command, such as whether it approves or rejects */
         private record Result(List<Object> choices, Stage stage) {}
 
         /** How often each has occurred. */
         private final Map<Result, Integer> results = new LinkedHashMap<>();
 
         private int tries;
+        private int successes;
 
         void count() {
             tries++;
         }
 
         void ledTo(Stage stage, List<Object> choices) {
+            successes++;
             results.merge(new Result(choices, stage), 1, Integer::sum);
+        }
+
+        boolean hasSucceeded() {
+            return successes > 0;
+        }
+
+        /** How likely the move changes the workflow. It is 1 before the first try. */
+        double chance() {
+            return Math.min(1, (1.0 + successes) / (1 + tries));
+        }
+
+        /** How many different results the move has had, but at least 1 and at most a few. */
+        int outcomeCount() {
+            return Math.clamp(results.size(), 1, OUTCOMES_MAX);
         }
 
         double worth() {
@@ -83,6 +99,7 @@ final class WorkflowGraph {
 
     private static final double DISCOUNT = 0.97;
     private static final double TRIES_PER_RESULT = 5;
+    private static final int OUTCOMES_MAX = 4;
 
     /** Stages mostly follow in the order of their discovery, so a few passes from the last to the first suffice. */
     private static final int PASSES = 3;
@@ -101,6 +118,10 @@ final class WorkflowGraph {
             stages.add(new Stage());
             return stages.getLast();
         });
+    }
+
+    int stageCount() {
+        return stages.size();
     }
 
     /** Gives each stage the value of the least explored one that it leads to, without passing those that a walk has had. */

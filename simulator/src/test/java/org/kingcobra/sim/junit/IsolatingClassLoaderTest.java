@@ -135,7 +135,7 @@ class IsolatingClassLoaderTest extends ReportFixture {
                     public Shop(org.kingcobra.bft.service.Definition service, boolean caches) {
                         service.command(Buy.class, (buy, call) -> org.library.Rules.weight()
                                 + java.util.ServiceLoader.load(Rule.class).iterator().next().weight()
-                                + (caches ? first(call.nextId()) : 0));
+                                + (caches ? first(call.nextId()) : call.nextId()));
                     }
                 }
                 """.formatted(provider), library);

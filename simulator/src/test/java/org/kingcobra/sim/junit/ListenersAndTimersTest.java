@@ -34,7 +34,7 @@ class ListenersAndTimersTest {
     private static final Settings SEQUENCES = new Settings(5, 0, "", "");
     private static final Settings SCHEDULES = new Settings(0, 2, "", "");
     private static final String REFUSED_TIMER =
-            "the timer Close never ran, or never ran to its end, so it is not tested";
+            "the timer Close never ran, or never had an effect, so it is not tested";
 
     record Ring(int times) implements Command<Done> {}
 
@@ -84,7 +84,7 @@ class ListenersAndTimersTest {
                 call.afterRunningTime(Duration.ofSeconds(1), new Sweep());
             });
             service.timer(Close.class, (close, call) -> call.require(false, Refusal.JAMMED));
-            service.timer(Sweep.class, (sweep, call) -> {});
+            service.timer(Sweep.class, (sweep, call) -> call.nextId());
         }
     }
 
@@ -127,7 +127,7 @@ class ListenersAndTimersTest {
         door.with(Services.mount(Bell::new));
 
         assertEquals(
-                List.of("the listener of Rang never ran, or never ran to its end, so it is not tested", REFUSED_TIMER),
+                List.of("the listener of Rang never ran, or never had an effect, so it is not tested", REFUSED_TIMER),
                 run(SEQUENCES));
     }
 

@@ -50,6 +50,8 @@ class RecurringTimersSimTest {
 
     @SimTest(sequences = 10, schedules = 2)
     void aTestEndsAlthoughItsTimersNeverDo(Sim sim) {
-        sim.service(Subscriptions::new).atEnd(service -> assertEquals(0, service.trials.get()));
+        sim.service(Subscriptions::new)
+                .untested(Heartbeat.class)
+                .atEnd(service -> assertEquals(0, service.trials.get()));
     }
 }

@@ -42,7 +42,7 @@ class TestSetUpTest {
     void fieldsReachTheReplica(Sim sim) {
         String answer = prices + order + tax + key;
         sim.service(service -> {
-            service.command(Buy.class, (buy, call) -> answer);
+            service.command(Buy.class, (buy, call) -> answer + call.nextId());
             return new Object();
         });
     }

@@ -16,7 +16,7 @@ import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.service.ServiceSim;
 
-/** A test is green only if each command, timer and listener has run to its end, or is declared as untested. */
+/** A test is green only if each command, timer and listener has had an effect and each check has run, or is declared as untested. */
 class UncheckedCodeTest extends ReportFixture {
     private static final String PASSWORD = "open sesame";
 
@@ -36,7 +36,8 @@ class UncheckedCodeTest extends ReportFixture {
 
         Cave(Definition service, boolean hasMasterKey) {
             isOpen = service.cell("open", Boolean.class, false);
-            service.action(Knock.class, (knock, call) -> {});
+            ServiceCell<Long> knocks = service.cell("knocks", Long.class, 0L);
+            service.action(Knock.class, (knock, call) -> knocks.update(old -> old + 1));
             service.action(Unlock.class, (unlock, call) -> {
                 boolean isMaster = hasMasterKey
                         && call.client().equals(ServiceSim.operator().id());
@@ -72,6 +73,7 @@ class UncheckedCodeTest extends ReportFixture {
                 "the test has not checked Relock, Unlock",
                 "Unlock never succeeded: it was refused as WRONG_PASSWORD",
                 "the timer Relock never ran",
+                "budget of 500 further sequences or 80000 further requests",
                 ".values(",
                 ".untested(Relock.class, Unlock.class)");
     }

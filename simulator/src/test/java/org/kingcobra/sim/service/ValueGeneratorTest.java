@@ -60,7 +60,8 @@ class ValueGeneratorTest {
     }
 
     private static <T> List<T> generate(Class<T> type) {
-        TestSpec test = ServiceWorkload.testOf(ServiceSim.of(Empty::new, Draw::anyRequest).workload());
+        TestSpec test = ServiceWorkload.testOf(
+                ServiceSim.of(Empty::new, Draw::anyRequest).workload());
         ServiceView view =
                 new SequenceRun(test, new Sequences.Isolation(test::workload, any -> test.workload()), 1).view();
         List<T> values = new ArrayList<>();
