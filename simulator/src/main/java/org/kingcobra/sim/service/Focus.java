@@ -42,6 +42,7 @@ final class Focus {
     private static final Label UNUSED_KEY = new Label("", "unused key");
 
     private static final int OTHERS_MAX = 8;
+    private static final int ONE_IN_REPEATED_KEYS = 8;
 
     private static final int FIRST_UNUSED_NUMBER = 101;
 
@@ -205,6 +206,10 @@ final class Focus {
 
     private Optional<Source> choose(Label field, Class<?> type, boolean mayBeKey) {
         List<Source> all = sources(field, type);
+        if (Number.class.isAssignableFrom(type) && random.below(ONE_IN_REPEATED_KEYS) > 0) {
+            // An amount that takes the request's own id succeeds by accident, and would then always be 1.
+            all.removeIf(each -> each.isKey() && isFilledWith(each));
+        }
         Label proven = provenSources.get(field);
         boolean hasKeys = all.stream().anyMatch(Source::isKey);
         int unusedTenths = UNUSED_KEY.equals(proven) ? 9 : !mayBeKey || proven != null ? 0 : hasKeys ? 1 : 5;
@@ -218,6 +223,13 @@ final class Focus {
                 .or(() -> type == ClientId.class || all.isEmpty() || random.below(10) >= 4
                         ? Optional.empty()
                         : Optional.of(all.get(random.below(1 + random.below(all.size())))));
+    }
+
+    private boolean isFilledWith(Source source) {
+        return filled.values().stream()
+                .flatMap(Optional::stream)
+                .anyMatch(used ->
+                        used.label().equals(source.label()) && used.value().equals(source.value()));
     }
 
     /** With a chance of so many tenths, a source that matches. Most often it is the first. */
