@@ -49,6 +49,10 @@ final class IsolatingClassLoader extends ClassLoader {
     private static final List<String> SHARED_PACKAGES =
             List.of("org.kingcobra.", "com.google.protobuf.", "com.google.common.");
 
+    /** The standard services are shared even if they lie in folders, as they do within KingCobra's own build. */
+    private static final List<String> STANDARD_PACKAGES =
+            List.of("org.kingcobra.mac.", "org.kingcobra.market.", "org.kingcobra.court.", "org.kingcobra.fusion.");
+
     private final String tests;
     /** Such as {@code com.example}. */
     private final Set<String> projects;
@@ -112,7 +116,10 @@ final class IsolatingClassLoader extends ClassLoader {
                 || (found.getProtocol().equals("jar")
                         && projects.contains(projectOf(name))
                         && SHARED_PACKAGES.stream().noneMatch(name::startsWith));
-        return origin.equals(tests) || (isOfProject && !SHARED.contains(origin));
+        return origin.equals(tests)
+                || (isOfProject
+                        && !SHARED.contains(origin)
+                        && STANDARD_PACKAGES.stream().noneMatch(name::startsWith));
     }
 
     @Override
