@@ -39,6 +39,10 @@ final class Landmarks {
             priority = trait.fact().equals(Traits.CONDITION) ? CONDITION_PRIORITY : 1;
         }
 
+        boolean isConditionWithoutTry(String move) {
+            return priority == CONDITION_PRIORITY && !tries.contains(move);
+        }
+
         void count(String move) {
             tries.add(move);
         }
@@ -97,6 +101,17 @@ final class Landmarks {
                 landmark.costMin = Math.min(landmark.costMin, trail.cost());
             }
         }
+    }
+
+    /** Two times in three, the trail to the newest landmark of a condition at which some move is still untried. */
+    Optional<Trail> chooseCondition(List<String> moves) {
+        Optional<Landmark> newest = all.values().stream()
+                .filter(landmark -> landmark.trail != null && landmark.returns < 2 * moves.size())
+                .filter(landmark -> moves.stream().anyMatch(landmark::isConditionWithoutTry))
+                .reduce((_, later) -> later)
+                .filter(_ -> random.below(3) > 0);
+        newest.ifPresent(landmark -> landmark.returns++);
+        return newest.map(landmark -> landmark.trail);
     }
 
     /** The trail to a landmark. Most likely, moves that may succeed there have seldom been tried there. */

@@ -29,6 +29,9 @@ import org.kingcobra.sim.service.WorkflowGraph.Stage;
  * waited since.
  */
 final class WalkPosition {
+    /** Where a condition of the test is true, each move gets one try before all others, whose worth is at most 1. */
+    private static final double WORTH_AT_CONDITION = 4;
+
     private final SequenceRun run;
     private final String service;
     private final WorkflowSearch.Knowledge knowledge;
@@ -96,6 +99,9 @@ final class WalkPosition {
 
     /** A move is worth much if it leads to little-explored stages, or has seldom been tried at one of the present landmarks. */
     double worthOf(String move) {
+        if (landmarks.stream().anyMatch(landmark -> landmark.isConditionWithoutTry(move))) {
+            return WORTH_AT_CONDITION;
+        }
         double novelty = 0;
         for (Landmark landmark : landmarks) {
             novelty = Math.max(novelty, landmark.novelty(move));

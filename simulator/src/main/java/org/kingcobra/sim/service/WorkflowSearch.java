@@ -95,9 +95,11 @@ final class WorkflowSearch {
 
     /** The steps with which the next run should begin; empty if it should begin with the set-up alone. */
     Optional<Trail> nextTrail() {
-        return random.below(ONE_IN_FRESH_RUNS) == 0
-                ? Optional.empty()
-                : knowledge.landmarks().choose(knowledge.moves());
+        Landmarks landmarks = knowledge.landmarks();
+        return landmarks
+                .chooseCondition(knowledge.moves())
+                .or(() ->
+                        random.below(ONE_IN_FRESH_RUNS) == 0 ? Optional.empty() : landmarks.choose(knowledge.moves()));
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,7 +108,11 @@ class SearchSignalTest extends ReportFixture {
     }
 
     private static void search(Sim sim) {
-        new SequenceStage(sim, Optional.empty(), new CommandTally(sim.workload())).run(1, FIRST_SEARCH);
+        search(sim, 1);
+    }
+
+    private static void search(Sim sim, long seed) {
+        new SequenceStage(sim, Optional.empty(), new CommandTally(sim.workload())).run(seed, FIRST_SEARCH);
     }
 
     private static <L> long finishedWorkflows(Class<L> type, Stream<L> states) {
@@ -213,7 +218,7 @@ class SearchSignalTest extends ReportFixture {
         }
     }
 
-    private static long deepestStep(boolean hasConditions) {
+    private static long deepestStep(boolean hasConditions, long seed) {
         AtomicLong deepest = new AtomicLong();
         Sim sim = new Sim().noFaults();
         ServiceSim<Lock> test = sim.service(Lock::new)
@@ -223,16 +228,20 @@ class SearchSignalTest extends ReportFixture {
             int length = step;
             test.sometimes("step " + step, lock -> lock.dialed.get().length() == length);
         }
-        search(sim);
+        search(sim, seed);
         return deepest.get();
     }
 
     @Tag("full")
     @Test
     void conditionsLeadTheSearchWhereTheStateAloneDoesNot() {
-        long unguided = deepestStep(/* hasConditions= */ false);
-        long guided = deepestStep(/* hasConditions= */ true);
+        long unguided = LongStream.rangeClosed(1, 3)
+                .map(seed -> deepestStep(/* hasConditions= */ false, seed))
+                .sum();
+        long guided = LongStream.rangeClosed(1, 3)
+                .map(seed -> deepestStep(/* hasConditions= */ true, seed))
+                .sum();
 
-        assertTrue(guided > unguided + 1, () -> guided + " steps with conditions, and " + unguided + " without");
+        assertTrue(guided > unguided + 3, () -> guided + " steps with conditions, and " + unguided + " without");
     }
 }
