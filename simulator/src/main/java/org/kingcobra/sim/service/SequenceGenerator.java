@@ -1,7 +1,6 @@
 package org.kingcobra.sim.service;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import java.time.Instant;
 import java.time.chrono.ChronoLocalDate;
@@ -62,7 +61,7 @@ final class SequenceGenerator {
     /** A timer that is due later stands for "never". */
     private static final long JUMP_MICROS_MAX = 3_650 * ScalarGenerator.DAY_MICROS;
 
-    private final ServiceSim<?> test;
+    private final TestSpec test;
     private final SequenceRun run;
     private final RandomStream random;
     private final RandomStream outages;
@@ -79,7 +78,7 @@ final class SequenceGenerator {
     private Set<FaultKind> faults = Set.of();
 
     /** Continues a run, and knows all answers that it has had. */
-    SequenceGenerator(ServiceSim<?> test, SequenceRun run, long seed) {
+    SequenceGenerator(TestSpec test, SequenceRun run, long seed) {
         this.test = test;
         this.run = run;
         random = RandomStream.named(seed, "steps");
@@ -93,7 +92,7 @@ final class SequenceGenerator {
     }
 
     /** The clients and the length of a test's sequence with this number, from 1. */
-    static Size sizeOf(ServiceSim<?> test, long seed, int number) {
+    static Size sizeOf(TestSpec test, long seed, int number) {
         RandomStream random = RandomStream.named(seed, "size");
         int clients = random.pick(CLIENTS);
         int length = number % LONG_EVERY == 0 ? LONG_LENGTH : random.pick(LENGTHS);
@@ -185,7 +184,17 @@ final class SequenceGenerator {
         return request;
     }
 
-    ServiceSim<?> test() {
+    /** The same request with a new value for one part; empty if a constructor or the test's generator rejects that. */
+    Optional<Object> vary(int client, ValuePart part) {
+        Draw draw = draws.get(client);
+        Optional<Object> varied = part.replacedBy(draw.any(part.value().getClass()));
+        varied.ifPresent(context::propose);
+        Optional<Object> request = varied.flatMap(_ -> draw.forAnyClient(test::generate));
+        context.stopAiming();
+        return request.equals(varied) ? request : Optional.empty();
+    }
+
+    TestSpec test() {
         return test;
     }
 
@@ -203,11 +212,15 @@ final class SequenceGenerator {
 
     /** Sometimes restarts or upgrades the replica. */
     void disturbReplica() {
-        if (random.below(ONE_IN_DISTURBED) > 0) {
-            return;
-        } else if (run.awaitsUpgrade()) {
+        if (!run.awaitsUpgrade()) {
+            restartSometimes();
+        } else if (random.below(ONE_IN_DISTURBED) == 0) {
             run.apply(Lifecycle.UPGRADE);
-        } else if (run.hasReplica() && faults.contains(FaultKind.RESTART)) {
+        }
+    }
+
+    void restartSometimes() {
+        if (run.hasReplica() && faults.contains(FaultKind.RESTART) && random.below(ONE_IN_DISTURBED) == 0) {
             run.apply(Lifecycle.RESTART);
         }
     }
@@ -217,12 +230,6 @@ final class SequenceGenerator {
         if (isReachable(micros)) {
             run.apply(new Advance(micros));
         }
-    }
-
-    /** Gives one kind of participants a series of turns. */
-    void letParticipantsAct() {
-        budget = spent();
-        act(new SequenceStep.Act(random.below(test.participants().size()), random.nextLong()));
     }
 
     private void letParticipantsAct(List<Integer> oneInActs) {
@@ -261,7 +268,7 @@ final class SequenceGenerator {
     private void duplicate() {
         if (!commands.isEmpty()) {
             List<Send> ofType = random.pick(List.copyOf(commands.values()));
-            Send earlier = random.below(3) == 0 ? random.pick(ofType) : ofType.get(ofType.size() - 1);
+            Send earlier = random.below(3) == 0 ? random.pick(ofType) : ofType.getLast();
             send(
                     test.partyNames().isEmpty() && random.below(4) == 0 ? Send.OUTSIDER : earlier.client(),
                     earlier.request());
@@ -314,11 +321,12 @@ final class SequenceGenerator {
     /** An instant or a date that one of the last calls has mentioned; 0 if there is none. */
     private long recentMomentMicros() {
         List<Instant> moments = new ArrayList<>();
-        for (ValuePart part : Iterables.concat(Iterables.limit(Lists.reverse(context.calls), 8))) {
-            if (part.value() instanceof Instant instant) {
-                moments.add(instant);
-            } else if (part.value() instanceof ChronoLocalDate date) {
-                moments.add(Instant.EPOCH.plus(date.toEpochDay() + random.below(2), ChronoUnit.DAYS));
+        for (ValuePart part : Iterables.concat(Iterables.limit(context.calls.reversed(), 8))) {
+            switch (part.value()) {
+                case Instant instant -> moments.add(instant);
+                case ChronoLocalDate date ->
+                    moments.add(Instant.EPOCH.plus(date.toEpochDay() + random.below(2), ChronoUnit.DAYS));
+                default -> {}
             }
         }
         return moments.isEmpty() ? 0 : EpochMicros.of(random.pick(moments));
@@ -334,7 +342,7 @@ final class SequenceGenerator {
             for (int i = 0; i < SAMPLES; i++) {
                 Draw draw = draws.get(i % draws.size());
                 requests.add(test.generate(draw));
-                isDefaultGenerator &= draw.isLastOfAnyRequest(requests.get(requests.size() - 1));
+                isDefaultGenerator &= draw.isLastOfAnyRequest(requests.getLast());
                 draw.count();
             }
         } catch (RuntimeException | AssertionError exhausted) {

@@ -1,8 +1,8 @@
 package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
 import java.time.Duration;
@@ -11,28 +11,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.request.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
-import org.kingcobra.sim.internal.check.ServiceExceptionCheck;
 import org.kingcobra.sim.service.SequenceStep.Send;
+import org.kingcobra.sim.service.TestSpec.SetUpRequest;
 import org.kingcobra.sim.workload.Workload;
 
 /**
@@ -70,15 +68,6 @@ import org.kingcobra.sim.workload.Workload;
  */
 @API(status = API.Status.STABLE)
 public final class ServiceSim<S> {
-    /** A request of the set-up. Its sender is a number as in {@link Send#client}: the operator, or a party. */
-    record SetUpRequest(int sender, Object request) {
-        RequestedOperation operation() {
-            return ServiceWorkload.operationOf(request);
-        }
-    }
-
-    private static final List<String> DEFAULT_PARTIES = List.of("a", "b", "c", "d");
-
     private final Class<S> type;
     private final Mount mount;
     private final Function<Draw, ?> generator;
@@ -87,19 +76,21 @@ public final class ServiceSim<S> {
     private final List<Mount> participantMounts = new ArrayList<>();
     private final Map<String, Identity> participantKeys = new LinkedHashMap<>();
     private final List<Function<List<ClientId>, List<SetUpRequest>>> setUp = new ArrayList<>();
-    private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
-    private final List<BiConsumer<? super S, ServiceView>> atEnd = new ArrayList<>();
+    private final List<Consumer<ServiceView>> always = new ArrayList<>();
+    private final List<Consumer<ServiceView>> atEnd = new ArrayList<>();
     private final List<Consumer<Call<?, ?>>> afterEach = new ArrayList<>();
+    private final Map<String, Predicate<ServiceView>> sometimes = new LinkedHashMap<>();
+    private final List<Class<?>> checkedRequests = new ArrayList<>();
     private final List<ServiceModel<?>> models = new ArrayList<>();
     private final List<Class<?>> untested = new ArrayList<>();
     private final List<Class<? extends Throwable>> expected = new ArrayList<>();
     private final Map<Class<?>, List<?>> listedValues = new LinkedHashMap<>();
+    private final TestCost cost = new TestCost();
     private Optional<Mount> earlier = Optional.empty();
-    private List<String> parties = DEFAULT_PARTIES;
-    private TestCost cost = new TestCost(() -> 0);
+    private List<String> parties = TestSpec.DEFAULT_PARTIES;
     private long idleMicros;
-    private boolean isChecked;
-    private @Nullable RecordText text;
+    /** Null until the simulator asks for the settings, and again after each change. */
+    private @Nullable TestSpec spec;
 
     private ServiceSim(Class<S> type, Mount mount, Function<Draw, ?> generator) {
         this.type = type;
@@ -187,7 +178,7 @@ public final class ServiceSim<S> {
         List<String> names = List.copyOf(Lists.asList(first, others));
         var unusedButChecked = ServiceWorkload.authorityOf(names);
         parties = names;
-        return this;
+        return changed();
     }
 
     /**
@@ -198,7 +189,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> withoutParties() {
         parties = List.of();
-        return this;
+        return changed();
     }
 
     /**
@@ -209,9 +200,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> with(Mount... mounts) {
         others.addAll(List.of(mounts));
-        isChecked = false;
-        text = null;
-        return this;
+        return changed();
     }
 
     /**
@@ -233,7 +222,7 @@ public final class ServiceSim<S> {
         participants.add(simulated);
         participantMounts.addAll(simulated.mounts());
         simulated.keyNames().forEach(name -> participantKeys.put(name, ServiceHarness.identity(name)));
-        return with();
+        return changed();
     }
 
     /**
@@ -250,7 +239,7 @@ public final class ServiceSim<S> {
     @SuppressWarnings("varargs") // The list only reads them.
     public final <T> ServiceSim<S> values(Class<T> valueType, T first, T... others) {
         listedValues.put(Primitives.wrap(valueType), List.copyOf(Lists.asList(first, others)));
-        return this;
+        return changed();
     }
 
     /**
@@ -263,7 +252,7 @@ public final class ServiceSim<S> {
     public ServiceSim<S> setUp(Object... requests) {
         List<Object> copy = List.of(requests);
         setUp.add(clients -> sentBy(Send.OPERATOR, copy));
-        return this;
+        return changed();
     }
 
     /**
@@ -280,7 +269,7 @@ public final class ServiceSim<S> {
         var unusedButChecked = numberOf(party);
         List<Object> copy = List.of(requests);
         setUp.add(clients -> sentBy(Send.ofParty(numberOf(party)), copy));
-        return this;
+        return changed();
     }
 
     private int numberOf(String party) {
@@ -307,7 +296,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> setUpEachClient(Function<ClientId, ?> request) {
         setUp.add(clients -> sentBy(Send.OPERATOR, clients.stream().map(request).toList()));
-        return this;
+        return changed();
     }
 
     /**
@@ -321,7 +310,7 @@ public final class ServiceSim<S> {
     public ServiceSim<S> upgradingFrom(Function<Definition, ?> factory) {
         earlier = Optional.of(
                 Services.mount(mount.tag(), mount.name(), factory).withConfiguration(mount.configuration()));
-        return this;
+        return changed();
     }
 
     /**
@@ -342,12 +331,57 @@ public final class ServiceSim<S> {
      * @return this test
      */
     public ServiceSim<S> always(BiConsumer<? super S, ServiceView> check) {
-        always.add(check);
-        return this;
+        always.add(view -> check.accept(view.service(type), view));
+        return changed();
     }
 
     /**
-     * Adds a postcondition for one type of request, which is checked whether the request succeeded or was refused.
+     * States a situation that the test must reach, such as a paid penalty. An invariant about that situation says nothing
+     * until then. The search continues from the states in which the condition has become true. If it is never true, the test
+     * searches longer, and then fails.
+     *
+     * <pre>{@code
+     * sim.service(Tickets::new)
+     *         .setUp(new Tickets.Offer("a", 5))
+     *         .sometimes("a show is sold out", tickets -> tickets.leftFor("a").tickets() == 0);
+     * }</pre>
+     *
+     * @param name describes the situation in the test's output
+     * @param condition inspects the service without modifying it, at the same points as {@link #always(Consumer)}
+     * @return this test
+     * @throws IllegalArgumentException if the name is blank, or the test already has a condition of this name
+     */
+    public ServiceSim<S> sometimes(String name, Predicate<? super S> condition) {
+        return sometimes(name, (service, _) -> condition.test(service));
+    }
+
+    /**
+     * States a situation that spans several services, and that the test must reach as in
+     * {@link #sometimes(String, Predicate)}.
+     *
+     * @param name describes the situation in the test's output
+     * @param condition inspects the service and a view of all services without modifying them
+     * @return this test
+     * @throws IllegalArgumentException if the name is blank, or the test already has a condition of this name
+     */
+    public ServiceSim<S> sometimes(String name, BiPredicate<? super S, ServiceView> condition) {
+        checkNewCondition(name);
+        sometimes.put(name, view -> condition.test(view.service(type), view));
+        return changed();
+    }
+
+    /** Two conditions of one name could not be told apart, so one of them would hide that the other is never true. */
+    private void checkNewCondition(String name) {
+        checkArgument(!name.isBlank(), "expected a name that describes the condition, got a blank one");
+        checkArgument(
+                !sometimes.containsKey(name) && models.stream().noneMatch(model -> model.hasCondition(name)),
+                "the test already has a condition named \"%s\": give each one its own name",
+                name);
+    }
+
+    /**
+     * Adds a postcondition for one type of request, which is checked whether the request succeeded or was refused. The test
+     * fails if this check never runs, unless the class is {@linkplain #untested untested}.
      *
      * @param <Q> the type of the request
      * @param <R> the type of its answer
@@ -358,6 +392,7 @@ public final class ServiceSim<S> {
      */
     @SuppressWarnings("unchecked") // The request is a Q, so its answer is an R.
     public <Q extends Request<R>, R> ServiceSim<S> after(Class<Q> request, Consumer<? super Call<Q, R>> check) {
+        checkedRequests.add(request);
         return afterEach(call -> {
             if (request.isInstance(call.request())) {
                 check.accept((Call<Q, R>) call);
@@ -373,8 +408,8 @@ public final class ServiceSim<S> {
      * @return this test
      */
     public ServiceSim<S> afterEach(Consumer<Call<?, ?>> check) {
-        afterEach.add(call -> cost.time("after", () -> check.accept(call)));
-        return this;
+        afterEach.add(check);
+        return changed();
     }
 
     /**
@@ -396,8 +431,8 @@ public final class ServiceSim<S> {
      * @return this test
      */
     public ServiceSim<S> atEnd(BiConsumer<? super S, ServiceView> check) {
-        atEnd.add(check);
-        return this;
+        atEnd.add(view -> check.accept(view.service(type), view));
+        return changed();
     }
 
     /**
@@ -408,14 +443,17 @@ public final class ServiceSim<S> {
      * @return the object on which to declare the checks that use this model
      */
     public <M> ServiceModel<M> model(Supplier<M> initial) {
-        ServiceModel<M> model = new ServiceModel<>(initial);
+        ServiceModel<M> model = new ServiceModel<>(initial, this::changed, this::checkNewCondition);
         models.add(model);
+        changed();
         return model;
     }
 
     /**
      * Declares commands, timers or listeners that this test need not reach. By default, a test fails if one of them has
-     * never run to its end, because the invariants then say nothing about it. Clients may still send such a command.
+     * never had an effect, because the invariants then say nothing about it. An effect is a change of any service's state, a
+     * published event, or a timer that is set or cancelled. Clients may still send such a command, and its
+     * {@linkplain #after postconditions} need not run.
      *
      * @param first the class of a command, of a timer, or of the event of a listener. It also stands for the classes
      *     nested in it, so {@code Disputes.class} exempts the handling of verdicts
@@ -424,7 +462,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> untested(Class<?> first, Class<?>... others) {
         Lists.asList(first, others).forEach(this::exempt);
-        return this;
+        return changed();
     }
 
     private void exempt(Class<?> handled) {
@@ -442,7 +480,7 @@ public final class ServiceSim<S> {
     public ServiceSim<S> idleAtEnd(Duration duration) {
         checkArgument(!duration.isNegative(), "expected a duration of at least 0, got %s", duration);
         idleMicros = TimeUnit.MICROSECONDS.convert(duration);
-        return this;
+        return changed();
     }
 
     /**
@@ -453,7 +491,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> expectingException(Class<? extends Throwable> exception) {
         expected.add(exception);
-        return this;
+        return changed();
     }
 
     /**
@@ -463,131 +501,54 @@ public final class ServiceSim<S> {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public Workload workload() {
-        return new ServiceWorkload(this, step -> {});
+        return new ServiceWorkload(this::spec);
     }
 
-    void reportTo(TestCost measured) {
-        cost = measured;
+    private ServiceSim<S> changed() {
+        spec = null;
+        return this;
     }
 
-    TestCost cost() {
-        return cost;
+    private TestSpec spec() {
+        if (spec == null) {
+            ImmutableMap<String, Identity> keys = ImmutableMap.copyOf(participantKeys);
+            spec = new TestSpec(
+                    new TestSpec.Deployment(mounts(), earlier, keys),
+                    generator,
+                    List.copyOf(participants),
+                    keys,
+                    parties,
+                    List.copyOf(setUp),
+                    checks(),
+                    List.copyOf(untested),
+                    List.copyOf(expected),
+                    ImmutableMap.copyOf(listedValues),
+                    idleMicros,
+                    cost);
+        }
+        return spec;
     }
 
-    Mount mount() {
-        return mount;
-    }
-
-    List<Mount> mounts() {
-        return mountsBeside(mount);
-    }
-
-    private List<Mount> mountsBeside(Mount tested) {
-        List<Mount> all = Lists.newArrayList(tested);
+    private List<Mount> mounts() {
+        List<Mount> all = Lists.newArrayList(mount);
         all.addAll(others);
         for (Mount used : participantMounts) {
             if (all.stream().noneMatch(own -> own.tag() == used.tag())) {
                 all.add(used);
             }
         }
-        return List.copyOf(all);
+        return all;
     }
 
-    List<SimulatedParticipants> participants() {
-        return participants;
-    }
-
-    List<String> participantNames() {
-        return List.copyOf(participantKeys.keySet());
-    }
-
-    List<Identity> participantKeys() {
-        return List.copyOf(participantKeys.values());
-    }
-
-    List<ClientId> participantIds() {
-        return Lists.transform(participantKeys(), Identity::id);
-    }
-
-    boolean isUpgraded() {
-        return earlier.isPresent();
-    }
-
-    void checkServices() {
-        if (!isChecked) {
-            Services.checkDeterminism(mounts());
-            isChecked = true;
-        }
-    }
-
-    List<Mount> earlierMounts() {
-        return mountsBeside(earlier.orElse(mount));
-    }
-
-    Map<Class<?>, List<?>> listedValues() {
-        return listedValues;
-    }
-
-    Object generate(Draw draw) {
-        return requireNonNull(generator.apply(draw), "expected a request from the generator, got null");
-    }
-
-    List<SetUpRequest> setUpRequests(List<ClientId> clients) {
-        return setUp.stream().flatMap(step -> step.apply(clients).stream()).toList();
-    }
-
-    void checkAlways(ServiceView view) {
-        always.forEach(check -> cost.time("always", () -> check.accept(view.service(type), view)));
-    }
-
-    List<Consumer<Call<?, ?>>> callChecks() {
-        return afterEach;
-    }
-
-    List<String> partyNames() {
-        return parties;
-    }
-
-    /** The default party names are among the default strings, so they add none. */
-    List<String> furtherTexts() {
-        return parties.equals(DEFAULT_PARTIES) ? List.of() : parties;
-    }
-
-    boolean checksAtEnd() {
-        return !atEnd.isEmpty() || models.stream().anyMatch(ServiceModel::checksAtEnd);
-    }
-
-    List<ServiceModel.Checks> beginModels() {
-        return models.stream().map(model -> model.begin(cost)).toList();
-    }
-
-    /** A listener is known by the simple name of its event, and a command or a timer by the name of its declaration. */
-    Set<String> untestedNames() {
-        Set<String> names = new TreeSet<>(Lists.transform(untested, Class::getSimpleName));
-        for (Declaration declaration : untested.isEmpty() ? List.<Declaration>of() : Services.declarations(mount)) {
-            if (untested.contains(ValueGenerator.classOf(declaration.type().shape()))) {
-                names.add(declaration.name());
-            }
-        }
-        return names;
-    }
-
-    void checkAtEnd(ServiceView view) {
-        atEnd.forEach(check -> cost.time("atEnd", () -> check.accept(view.service(type), view)));
-    }
-
-    long idleMicros() {
-        return idleMicros;
-    }
-
-    boolean expects(Throwable thrown) {
-        return expected.stream().anyMatch(each -> ServiceExceptionCheck.isOf(each, thrown));
-    }
-
-    RecordText text() {
-        if (text == null) {
-            text = new RecordText(mounts(), participantKeys);
-        }
-        return text;
+    private TestSpec.Checks checks() {
+        return new TestSpec.Checks(
+                List.copyOf(always),
+                List.copyOf(afterEach),
+                List.copyOf(atEnd),
+                ImmutableMap.copyOf(sometimes),
+                models.stream().map(model -> model.checks(cost)).toList(),
+                Stream.concat(checkedRequests.stream(), models.stream().flatMap(ServiceModel::checkedRequests))
+                        .toList(),
+                !atEnd.isEmpty() || models.stream().anyMatch(ServiceModel::checksAtEnd));
     }
 }
