@@ -101,8 +101,9 @@ final class SequenceRun {
     private BiConsumer<Identity, RequestedOperation> ordering = this::orderUnsigned;
 
     /** @param test in the classes of the steps' requests */
-    SequenceRun(TestSpec test, Sequences.Isolation classes, int clientCount) {
+    SequenceRun(TestSpec test, Sequences.Isolation classes, int wantedClients) {
         this.test = test;
+        int clientCount = Math.max(wantedClients, test.clientsMin());
         List<ClientId> clients = IntStream.range(0, clientCount)
                 .mapToObj(number -> ServiceWorkload.client(number).id())
                 .toList();

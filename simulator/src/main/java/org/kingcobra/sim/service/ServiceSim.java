@@ -27,6 +27,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ConsortiumSetup;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.sim.service.SequenceStep.Send;
@@ -89,6 +90,7 @@ public final class ServiceSim<S> {
     private Optional<Mount> earlier = Optional.empty();
     private List<String> parties = TestSpec.DEFAULT_PARTIES;
     private long idleMicros;
+    private int clientsMin;
     /** Null until the simulator asks for the settings, and again after each change. */
     private @Nullable TestSpec spec;
 
@@ -222,6 +224,19 @@ public final class ServiceSim<S> {
         participants.add(simulated);
         participantMounts.addAll(simulated.mounts());
         simulated.keyNames().forEach(name -> participantKeys.put(name, ServiceHarness.identity(name)));
+        return changed();
+    }
+
+    /**
+     * Adds the parties, clients, services, participants and set-up of a consortium. Each run includes all its named clients.
+     *
+     * @param consortium the description. The service under test takes the place of its service with the same name
+     * @return this test
+     * @throws IllegalArgumentException if the description mounts the service under test with other settings
+     */
+    public ServiceSim<S> with(ConsortiumSetup consortium) {
+        SimulatedConsortium.declare(consortium, this, mount);
+        clientsMin = consortium.simulatedClientsMin();
         return changed();
     }
 
@@ -524,6 +539,7 @@ public final class ServiceSim<S> {
                     List.copyOf(expected),
                     ImmutableMap.copyOf(listedValues),
                     idleMicros,
+                    clientsMin,
                     cost);
         }
         return spec;

@@ -125,12 +125,13 @@ record ServiceWorkload(Supplier<TestSpec> settings, Consumer<SequenceStep> steps
     @Override
     public Size sizeFor(Size generated) {
         int senders = scriptedClients();
+        int clients = Math.max(generated.clients(), test().clientsMin());
         checkArgument(
-                generated.clients() + senders <= Size.CLIENTS_MAX,
+                clients + senders <= Size.CLIENTS_MAX,
                 "expected at most %s clients beside the operator, the parties and the simulated participants, got %s",
                 Size.CLIENTS_MAX - senders,
-                generated.clients());
-        return new Size(generated.clients() + senders, generated.operations(), generated.together());
+                clients);
+        return new Size(clients + senders, generated.operations(), generated.together());
     }
 
     @Override

@@ -34,6 +34,7 @@ import org.kingcobra.sim.workload.Workload;
  * @param untested the classes of the commands, timers and events that the test need not reach
  * @param listedValues by type, the values to which the generator must keep
  * @param idleMicros the running time that passes after the last command
+ * @param clientsMin each run has at least this many clients that generate requests
  */
 record TestSpec(
         Deployment deployment,
@@ -47,6 +48,7 @@ record TestSpec(
         List<Class<? extends Throwable>> expectedExceptions,
         Map<Class<?>, List<?>> listedValues,
         long idleMicros,
+        int clientsMin,
         TestCost cost) {
     static final List<String> DEFAULT_PARTIES = List.of("a", "b", "c", "d");
 
