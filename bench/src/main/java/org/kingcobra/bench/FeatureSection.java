@@ -1,7 +1,6 @@
 package org.kingcobra.bench;
 
 import com.google.common.collect.ImmutableMap;
-import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -44,13 +43,16 @@ final class FeatureSection {
         List<FeatureRow> chosen = FeatureRow.all()
                 .filter(row -> row.selectors().stream().anyMatch(benchRun::wants))
                 .toList();
-        UnaryOperator<String> withLibraries = chosen.stream().anyMatch(row -> row.door().needsLibraries())
-                ? build -> ClassPaths.withDoors(build, settings.notices())
-                : UnaryOperator.identity();
+        UnaryOperator<String> withLibraries =
+                chosen.stream().anyMatch(row -> row.door().needsLibraries())
+                        ? build -> ClassPaths.withDoors(build, settings.notices())
+                        : UnaryOperator.identity();
         List<BenchRow> rows = new ArrayList<>();
         try (BenchJvm own = start(withLibraries.apply(ClassPaths.own()));
-                BenchJvm other =
-                        settings.other().map(withLibraries).map(FeatureSection::start).orElse(null)) {
+                BenchJvm other = settings.other()
+                        .map(withLibraries)
+                        .map(FeatureSection::start)
+                        .orElse(null)) {
             List<BenchJvm> jvms = other == null ? List.of(own) : List.of(own, other);
             for (DoorKind door :
                     chosen.stream().map(FeatureRow::door).distinct().toList()) {

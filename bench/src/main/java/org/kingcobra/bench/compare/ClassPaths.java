@@ -129,7 +129,8 @@ public final class ClassPaths {
     }
 
     /** The class path of the first module, which is built again after a change to any of the modules. */
-    private static String built(Path checkout, List<String> modules, String output, List<String> options, Consumer<String> notices) {
+    private static String built(
+            Path checkout, List<String> modules, String output, List<String> options, Consumer<String> notices) {
         String module = modules.getFirst();
         Path target = checkout.resolve(module).resolve(output);
         Path jars = target.resolve(Path.of(module).getFileName() + ".classpath");

@@ -49,7 +49,7 @@ class AdvisedCommandsTest {
 
     /** Those of Spring Boot, Spark, Helm and Java. */
     private static final Set<String> OPTIONS_OF_OTHER_PROGRAMS =
-            Set.of("--kingcobra", "--conf", "--force", "--add-opens");
+            Set.of("--kingcobra", "--conf", "--force", "--add-opens", "--sun-misc-unsafe-memory-access");
 
     private final List<String> faults = new ArrayList<>();
 
