@@ -62,14 +62,25 @@ record FixtureSet(int number, Path folder) {
 
     /** The options that load the user's service, as its release has compiled it. */
     List<String> service() {
-        return List.of("--service=Shop", "--class-path=" + resolve("app/app.jar"));
+        return servicesIn(resolve("app/app.jar"));
+    }
+
+    private List<String> servicesIn(Path classes) {
+        return hasDesk()
+                ? List.of("--service=Shop", "--service=Desk", "--class-path=" + classes)
+                : List.of("--service=Shop", "--class-path=" + classes);
+    }
+
+    /** Release 3 has introduced what this service stores. */
+    private boolean hasDesk() {
+        return number >= 3;
     }
 
     /** The same source, as another compiler might translate it. */
     List<String> recompiledService() throws IOException {
         Path classes = Files.createDirectory(resolve("recompiled"));
         Programs.javac(resolve("app"), classes, "-XDstringConcat=inline");
-        return List.of("--service=Shop", "--class-path=" + classes);
+        return servicesIn(classes);
     }
 
     PartyGroup group(String part) throws IOException {
@@ -149,6 +160,18 @@ record FixtureSet(int number, Path folder) {
         if (hasMessagingAndConviction()) {
             assertQueueContinues(commandLine, group);
         }
+        if (hasDesk()) {
+            assertDeskContinues(commandLine, group);
+        }
+    }
+
+    /** The delayed jobs are not ready yet. */
+    private static void assertDeskContinues(ReleaseJvm commandLine, PartyGroup group) {
+        UnaryOperator<String> call = line -> commandLine.succeed(group.client(line));
+        assertContains("true", call.apply("acme alice call RenewTicket {\"name\":\"door\"}"));
+        assertContains("desk:work", call.apply("acme alice call OpenTicket {\"name\":\"window\"}"));
+        assertContains(
+                "\"ready\":\"2\"", call.apply("bolt authority call market.LookUpQueue {\"queue\":\"desk:work\"}"));
     }
 
     /** Release 1 has written neither. */

@@ -8,12 +8,14 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.storage.Release;
 import org.kingcobra.testing.ChildJvm;
@@ -44,6 +46,7 @@ final class FixtureWriter {
             acme alice send 20 carol coffee
             acme alice call Deposit {"name":"key","payee":"bob","amount":80}
             acme alice call StartTicking
+            acme alice call OpenTicket {"name":"door"}
             bolt bob join Bob
             bolt bob define 1 translation 86400
             bolt bob offer 1 german 15 3600 500
@@ -60,7 +63,10 @@ final class FixtureWriter {
             delta bank reading cellar shelf 60
             """;
 
-    /** Item 1 becomes a dead letter, and item 2 stays leased. Bob has read the first message. */
+    /**
+     * Item 1 of each queue becomes a dead letter, and item 2 stays leased. Bob has read the first message, and his subscription
+     * {@code archive} has read both.
+     */
     private static final String MESSAGING = """
             acme alice call market.CreateQueue {"queue":"jobs","capacityItems":100}
             acme alice call market.ConfigureQueue {"queue":"jobs","deliveriesMax":1}
@@ -77,6 +83,13 @@ final class FixtureWriter {
             acme alice call market.PublishMessage {"topic":"news","body":"b1","type":""}
             acme alice call market.PublishMessage {"topic":"news","body":"b2","type":"warning"}
             bolt bob call market.StorePosition {"topic":"news","nextNumber":2}
+            bolt bob call market.OpenTopicSubscription {"topic":"news","subscription":"archive"}
+            bolt bob call market.StorePosition {"topic":"news","nextNumber":3,"subscription":"archive"}
+            acme alice call market.CreateQueue {"queue":"mail","capacityItems":100}
+            acme alice call market.ConfigureQueue {"queue":"mail","deliveriesMax":1}
+            acme alice call market.Enqueue {"queue":"mail","body":"c1"}
+            acme alice call market.ClaimItems {"queue":"mail","most":1,"lease":"PT1H"}
+            acme alice call market.RetryItems {"queue":"mail","numbers":[1],"delay":"PT0S","error":"bounced"}
             """;
 
     /** These commands follow a checkpoint, so only the logs have them. */
@@ -104,12 +117,15 @@ final class FixtureWriter {
             acme alice holds
             acme alice call Show {"name":"key"}
             acme alice call Show {"name":"bike"}
+            acme alice call DeadlineOf {"name":"door"}
             acme alice offers 1
             acme alice cases
             acme alice verdicts 1
             delta bank fuse cellar ROUND
             acme alice call market.ListGrantees {"name":"jobs","right":"CLAIM"}
             bolt bob call market.LookUpPosition {"topic":"news"}
+            bolt bob call market.LookUpPosition {"topic":"news","subscription":"archive"}
+            acme alice call market.FetchDeadLetters {"queue":"mail","afterNumber":0}
             bolt bob call market.FetchMessages {"topic":"news","fromNumber":1,"most":10,"types":[]}
             bolt bob call market.FetchMessages {"topic":"news","fromNumber":1,"most":10,"types":["warning"]}
             """;
@@ -123,7 +139,7 @@ final class FixtureWriter {
             app/              a user's service and application, and app.jar as this release has compiled them
             embedded-clean/   an embedded group after close(). 'Embedded check FOLDER SEED' prints embedded-clean.txt
             embedded-killed/  that group after more commands and kill -9. The same check prints embedded-killed.txt
-            group/            four parties with the service Shop, after kill -9. Their logs have payments after the last checkpoint
+            group/            four parties with the services Shop and Desk, after kill -9. Their logs have payments after the last checkpoint
             halted/           that group after the conviction of delta's replica, and 'govern set release=%d'
             proofs/           the proof of that conviction
             group.backup      an online backup of that group, with the conviction
@@ -133,6 +149,7 @@ final class FixtureWriter {
 
             The replaced key carol is refused, Settle releases a deposit, Ticks grows, and case 2 can be conceded.
             The queue jobs has the dead letter a1, the leased item a2, and the ready items a3 and a4.
+            RenewTicket ends the deadline of the ticket door, whose job and message wait in desk:work and desk:opened.
             """;
 
     private final FixtureSet set;
@@ -164,10 +181,15 @@ final class FixtureWriter {
                         "fixtures"));
     }
 
-    /** The application's sources pass from each set to the next. */
+    /** The application's sources pass from each set to the next, and {@code src/test/fixtures/app} adds to them. */
     private void writeApplication() throws IOException {
         FixtureSet last = FixtureSet.unpack(PublishedRelease.last(), Files.createDirectory(scratch.resolve("last")));
         Path app = FileTrees.copy(last.resolve("app"), set.resolve("app"));
+        try (Stream<Path> added = Files.list(Path.of("src/test/fixtures/app"))) {
+            for (Path source : added.toList()) {
+                Files.copy(source, app.resolve(source.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
         Path classes = Files.createDirectory(scratch.resolve("classes"));
         Programs.javac(app, classes);
         String[] options = {"--create", "--file", app.resolve("app.jar").toString(), "-C", classes.toString(), "."};
