@@ -685,6 +685,18 @@ public final class MarketCommands {
         }
 
         /**
+         * A type with the default size limits.
+         *
+         * @param name the type's name, which lists show
+         * @param definer the client that has defined the type
+         * @param schema the digest of the schema of the type's orders and goods; empty if they are free-form bytes
+         * @param terms the terms of all trades in the type
+         */
+        public RequestType(String name, ClientId definer, Optional<Digest> schema, TypeTerms terms) {
+            this(name, definer, schema, terms, Optional.empty());
+        }
+
+        /**
          * The size limits that apply to the type.
          *
          * @return the declared limits, or the default

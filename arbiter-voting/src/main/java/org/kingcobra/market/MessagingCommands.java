@@ -517,6 +517,28 @@ public final class MessagingCommands {
             Optional<Instant> oldest,
             @Since(3) int capacity) {
         /**
+         * The contents of a queue that only the storage quotas limit.
+         *
+         * @param queue the queue's name
+         * @param owner the client that has created the queue
+         * @param isOfStaff whether the owner's party vouches for it
+         * @param ready the items that can be claimed now
+         * @param claimed the items that are leased, or wait for a retry
+         * @param deadLetters the items that have used all their deliveries
+         * @param oldest when the oldest ready or claimed item arrived
+         */
+        @SuppressWarnings("ParameterNumber") // It is the record's earlier form.
+        public QueueBacklog(
+                String queue,
+                ClientId owner,
+                boolean isOfStaff,
+                long ready,
+                long claimed,
+                long deadLetters,
+                Optional<Instant> oldest) {
+            this(queue, owner, isOfStaff, ready, claimed, deadLetters, oldest, MarketLimits.QUEUE_ITEMS);
+        }
+        /**
          * The items that are not acknowledged yet, without dead letters.
          *
          * @return the number of ready and claimed items

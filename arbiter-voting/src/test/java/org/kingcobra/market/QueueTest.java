@@ -324,10 +324,8 @@ class QueueTest {
 
         assertEquals(
                 List.of(
-                        new QueueBacklog(
-                                "work", BELLA.id(), false, 1, 1, 0, Optional.of(first), MarketLimits.QUEUE_ITEMS),
-                        new QueueBacklog(
-                                "empty", BELLA.id(), false, 0, 0, 0, Optional.empty(), MarketLimits.QUEUE_ITEMS)),
+                        new QueueBacklog("work", BELLA.id(), false, 1, 1, 0, Optional.of(first)),
+                        new QueueBacklog("empty", BELLA.id(), false, 0, 0, 0, Optional.empty())),
                 bella.call(new ListQueues()));
         boris.call(new Acknowledge("work", 1));
         assertEquals(

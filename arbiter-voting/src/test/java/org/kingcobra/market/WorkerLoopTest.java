@@ -278,8 +278,7 @@ class WorkerLoopTest {
         assertTrue(loop.stopped().isDone());
         assertEquals(21, handled.size());
         assertEquals(
-                new QueueBacklog("work", BELLA.id(), false, 29, 0, 0, backlog().oldest(), MarketLimits.QUEUE_ITEMS),
-                backlog());
+                new QueueBacklog("work", BELLA.id(), false, 29, 0, 0, backlog().oldest()), backlog());
     }
 
     @Test
