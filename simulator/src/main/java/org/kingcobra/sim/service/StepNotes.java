@@ -144,8 +144,9 @@ final class StepNotes {
 
     private String describe(ValuePart after, Optional<ValuePart> before, List<ValuePart> request) {
         if (after.hasFields() && (before.isPresent() || after.isUnionCase())) {
-            return after.value().getClass().getSimpleName()
-                    + newFields(after, before.filter(ValuePart::hasFields), request);
+            Class<?> type = after.value().getClass();
+            // Another case of a sealed interface is a new record, even where its fields have the same names.
+            return type.getSimpleName() + newFields(after, before.filter(old -> type.isInstance(old.value())), request);
         }
         List<Object> old = before.stream()
                 .flatMap(container -> container.children().stream())

@@ -134,7 +134,7 @@ class ShortReportTest extends ReportFixture {
                     var parcel1 = harness.client("client 0").call(new ShortReportTest.Order("a", harness.client("client 1").id())); \
                 // adds parcels[1]: id=1, label=a, buyer=client 0, state=Sent[attempts=1]
                     harness.client("client 0").submit(new ShortReportTest.Complain(parcel1.id(), "a")); \
-                // parcels[1]: complaints=1, state=Disputed[]
+                // parcels[1]: complaints=1, state=Disputed[attempts=1]
                     harness.client("client 0").submit(new ShortReportTest.Complain(parcel1.id(), "a")); \
                 // parcels[1]: complaints=2
                 });
