@@ -64,15 +64,17 @@ final class RecordText implements OperationText {
             for (Declaration declaration : Services.declarations(mount)) {
                 types.put(declaration.type().name(), declaration.type());
                 declaration.result().ifPresent(result -> types.putIfAbsent(result.name(), result));
-                if (declaration.kind() == Kind.EVENT) {
-                    addEvents(declaration.type());
-                } else if (declaration.kind() == Kind.COMMAND || declaration.kind() == Kind.QUERY) {
-                    requests.put(declaration.name(), declaration);
-                    own.put(declaration.name(), declaration.type());
-                } else if (declaration.kind() == Kind.MAP || declaration.kind() == Kind.CELL) {
-                    collectionsByTag
-                            .computeIfAbsent(mount.tag(), _ -> new TreeMap<>())
-                            .put(declaration.name(), declaration);
+                switch (declaration.kind()) {
+                    case EVENT -> addEvents(declaration.type());
+                    case COMMAND, QUERY -> {
+                        requests.put(declaration.name(), declaration);
+                        own.put(declaration.name(), declaration.type());
+                    }
+                    case MAP, CELL ->
+                        collectionsByTag
+                                .computeIfAbsent(mount.tag(), _ -> new TreeMap<>())
+                                .put(declaration.name(), declaration);
+                    default -> {}
                 }
             }
             serviceNames.put(mount.tag(), mount.name());
