@@ -135,12 +135,8 @@ class ArchitectureTest {
                 pure,
                 describe(
                         "are threads, executors or clocks",
-                        type -> Stream.of(Thread.class, Timer.class, Executor.class, Clock.class)
+                        type -> Stream.of(Thread.class, ThreadLocal.class, Timer.class, Executor.class, Clock.class)
                                 .anyMatch(type::isAssignableTo)));
-        // A hasher reuses its thread's last buffer, which changes no result.
-        forbid(
-                pure.and(not(called("Digest\\$Hasher"))),
-                describe("are variables of a thread", type -> type.isAssignableTo(ThreadLocal.class)));
         forbid(pure, named("java\\.util\\.concurrent\\.Executors|java\\.lang\\.Process.*"));
         forbid(
                 pure.and(not(in("bft.."))),
