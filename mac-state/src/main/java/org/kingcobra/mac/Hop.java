@@ -55,9 +55,9 @@ public record Hop(
      */
     public Digest digest() {
         Instant time = payment.time();
-        Digest payerCoins = concealed.orElseGet(this::hashPayerCoins);
-        Digest.Hasher hasher = Digest.hasher()
-                .addSized(DOMAIN)
+        Digest.Hasher hasher = Digest.hasher();
+        Digest payerCoins = concealed.orElseGet(() -> hashPayerCoins(hasher));
+        hasher.addSized(DOMAIN)
                 .add(payment.number())
                 .add(time.getEpochSecond())
                 .add(time.getNano())
@@ -72,8 +72,8 @@ public record Hop(
         return hasher.digest();
     }
 
-    private Digest hashPayerCoins() {
-        Digest.Hasher hasher = Digest.hasher().add(salt).add(sources.size());
+    private Digest hashPayerCoins(Digest.Hasher hasher) {
+        hasher.add(salt).add(sources.size());
         sources.forEach(source -> add(hasher, source.coin).add(source.payment).add(source.digest));
         change.ifPresent(coin -> add(hasher, coin));
         return hasher.digest();
@@ -113,6 +113,6 @@ public record Hop(
                         paid,
                         Optional.empty(),
                         Digest.ZERO,
-                        Optional.of(hashPayerCoins()));
+                        Optional.of(hashPayerCoins(Digest.hasher())));
     }
 }

@@ -51,16 +51,18 @@ public final class PageIndex {
         checksums = new int[blocks];
         fenceStarts = new int[blocks + 1];
         entriesBefore = new int[blocks + 1];
-        ByteBuffer keys = ByteBuffer.allocate(blocks * FENCE_BYTES_MAX);
         for (int block = 0; block < blocks; block++) {
             int first = firsts.get(block);
             entriesBefore[block + 1] = block + 1 < blocks ? firsts.get(block + 1) : page.count();
             starts[block + 1] = page.start(entriesBefore[block + 1]);
             checksums[block] = checksum(page.bytes, starts[block], size(block));
-            keys.put(page.bytes, page.keyStart(first), fenceBytes(page, first));
-            fenceStarts[block + 1] = keys.position();
+            fenceStarts[block + 1] = fenceStarts[block] + fenceBytes(page, first);
         }
-        fences = Arrays.copyOf(keys.array(), keys.position());
+        fences = new byte[fenceStarts[blocks]];
+        for (int block = 0; block < blocks; block++) {
+            int first = firsts.get(block);
+            System.arraycopy(page.bytes, page.keyStart(first), fences, fenceStarts[block], fenceBytes(page, first));
+        }
         filter = new long[page.count() / KEYS_PER_WORD + 1];
         int removed = 0;
         for (int entry = 0; entry < page.count(); entry++) {
