@@ -146,8 +146,8 @@ class ShortReportTest extends ReportFixture {
         Consumer<ServiceHarness> steps = harness -> {
             Parcel parcel = harness.client("client 0")
                     .call(new Order("a", harness.client("client 1").id()));
-            harness.client("client 0").submit(new Complain(parcel.id(), "a"));
-            harness.client("client 0").submit(new Complain(parcel.id(), "a"));
+            var _ = harness.client("client 0").submit(new Complain(parcel.id(), "a"));
+            var _ = harness.client("client 0").submit(new Complain(parcel.id(), "a"));
         };
         Settings examplesOnly = new Settings(0, 0, "", "");
 

@@ -99,9 +99,11 @@ class MetricsReferenceTest {
         });
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new ReplicaMeters(replica).bindTo(registry);
-        String scraped = registry.scrape();
-        Reference.reachabilityFence(replica); // Counters refer to it weakly.
-        return scraped;
+        try {
+            return registry.scrape();
+        } finally {
+            Reference.reachabilityFence(replica); // Counters refer to it weakly.
+        }
     }
 
     private static void announceEverything(ReplicaMetrics.MetricsListener listener) {

@@ -233,16 +233,13 @@ final class TestReplica {
     }
 
     private static String words(Message message) {
-        if (message instanceof Message.VoteMessage cast) {
-            return words(cast.vote());
-        } else if (message instanceof Message.Propose propose) {
-            return words(propose.vote());
-        } else if (message instanceof Message.Stop stop) {
-            return words(stop.vote());
-        } else if (message instanceof Message.Checkpoint checkpoint) {
-            return words(checkpoint.vote());
-        }
-        return message.getClass().getSimpleName();
+        return switch (message) {
+            case Message.VoteMessage cast -> words(cast.vote());
+            case Message.Propose propose -> words(propose.vote());
+            case Message.Stop stop -> words(stop.vote());
+            case Message.Checkpoint checkpoint -> words(checkpoint.vote());
+            default -> message.getClass().getSimpleName();
+        };
     }
 
     private static String words(Vote vote) {

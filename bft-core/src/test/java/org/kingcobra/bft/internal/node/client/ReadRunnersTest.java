@@ -100,24 +100,26 @@ class ReadRunnersTest {
     private int performEffects() {
         int done = 0;
         for (ClientEffect<String> effect : core.takeEffects()) {
-            if (effect instanceof SendRead<String> read) {
-                requests++;
-                queries[read.replica()] += read.query().isPresent() ? 1 : 0;
-                Consumer<SendRead<?>> replica = read.replica() == ODD ? odd : this::answerCorrectly;
-                replica.accept(read);
-            } else if (effect instanceof ClientEffect.Blame<String> blame) {
-                blamed.add(blame.fault().replica());
-            } else if (effect instanceof ClientEffect.Send<String> send && !blamed.isEmpty()) {
-                ordered.addAll(send.operations());
-            } else if (effect instanceof ClientEffect.Repeat || effect instanceof ClientEffect.Resend) {
-                assertFalse(ordered.isEmpty(), "only a challenge stays unanswered");
-            } else {
-                assertEquals(
-                        "true",
-                        assertInstanceOf(ClientEffect.ReadDone.class, effect)
-                                .reply()
-                                .text());
-                done++;
+            switch (effect) {
+                case SendRead<String> read -> {
+                    requests++;
+                    queries[read.replica()] += read.query().isPresent() ? 1 : 0;
+                    Consumer<SendRead<?>> replica = read.replica() == ODD ? odd : this::answerCorrectly;
+                    replica.accept(read);
+                }
+                case ClientEffect.Blame<String> blame ->
+                    blamed.add(blame.fault().replica());
+                case ClientEffect.Send<String> send when !blamed.isEmpty() -> ordered.addAll(send.operations());
+                case ClientEffect.Repeat<String> _, ClientEffect.Resend<String> _ ->
+                    assertFalse(ordered.isEmpty(), "only a challenge stays unanswered");
+                default -> {
+                    assertEquals(
+                            "true",
+                            assertInstanceOf(ClientEffect.ReadDone.class, effect)
+                                    .reply()
+                                    .text());
+                    done++;
+                }
             }
         }
         return done;

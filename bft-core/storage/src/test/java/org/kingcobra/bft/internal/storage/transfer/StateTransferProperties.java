@@ -86,22 +86,17 @@ class StateTransferProperties {
 
     private void perform(int replicaId, List<TransferEffect> effects) {
         for (TransferEffect effect : effects) {
-            if (effect instanceof TransferEffect.ReportDamage warn) {
-                throw new AssertionError(warn.what());
-            } else if (effect instanceof TransferEffect.Send send) {
-                TransferMessage message = replicaId == faulty ? falsified(send.message()) : send.message();
-                onTheirWay.add(new Letter(replicaId, send.to(), message));
-            } else if (effect instanceof TransferEffect.Show show) {
-                assertTrue(show.checkpoint().sequence() >= OLD.sequence());
-            } else if (effect instanceof TransferEffect.Install install) {
-                installed.add(install);
-            } else if (effect instanceof TransferEffect.NothingNewer) {
-                throw new AssertionError("there is a checkpoint");
-            } else if (effect instanceof TransferEffect.Suspect suspect) {
-                assertEquals(faulty, suspect.donor(), suspect.why());
-                assertTrue(suspect.why().contains("sent"));
-            } else {
-                throw new IllegalArgumentException("unknown effect: " + effect);
+            switch (effect) {
+                case TransferEffect.ReportDamage(String what) -> throw new AssertionError(what);
+                case TransferEffect.Send(int to, TransferMessage message) ->
+                    onTheirWay.add(new Letter(replicaId, to, replicaId == faulty ? falsified(message) : message));
+                case TransferEffect.Show show -> assertTrue(show.checkpoint().sequence() >= OLD.sequence());
+                case TransferEffect.Install install -> installed.add(install);
+                case TransferEffect.NothingNewer _ -> throw new AssertionError("there is a checkpoint");
+                case TransferEffect.Suspect(int donor, String why) -> {
+                    assertEquals(faulty, donor, why);
+                    assertTrue(why.contains("sent"));
+                }
             }
         }
     }
