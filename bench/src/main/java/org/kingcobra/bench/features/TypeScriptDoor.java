@@ -30,10 +30,7 @@ final class TypeScriptDoor extends JsonDoor {
         Path client = ClassPaths.checkoutOf(Replicas.class).resolve("bft-core/http/typescript");
         var _ = Programs.run(client, List.of("npm", "ci"));
         var _ = Programs.run(client, List.of("npm", "run", "prepack"));
-        HttpGateway relay = HttpGateway.builder(LoopbackPorts.HOST, 0)
-                .relay(true)
-                .relayOpenGroup(true)
-                .start(site.caller());
+        HttpGateway relay = relayForOpenGroup().start(site.caller());
         site.own(relay);
         Files.writeString(site.folder().resolve("trust.json"), HttpGateway.trustFile(site.caller()));
         String script =
@@ -49,6 +46,15 @@ final class TypeScriptDoor extends JsonDoor {
         caller = new ClientId(ByteString.fromHex(Programs.firstLine(node)));
         site.fund(caller);
         Thread.ofPlatform().daemon().start(() -> node.inputReader().lines().forEach(this::complete));
+    }
+
+    private static HttpGateway.Builder relayForOpenGroup() {
+        HttpGateway.Builder relay = HttpGateway.builder(LoopbackPorts.HOST, 0).relay(true);
+        try {
+            return relay.relayOpenGroup(true);
+        } catch (NoSuchMethodError _) {
+            return relay; // The build of --against lacks the option, and then serves an open group anyway.
+        }
     }
 
     private void complete(String line) {
