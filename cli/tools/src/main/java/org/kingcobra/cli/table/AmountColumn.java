@@ -39,6 +39,9 @@ public final class AmountColumn {
         }
 
         Optional<BigDecimal> read(String digits) {
+            if (isPlain(digits)) {
+                return NumberText.parse(digits);
+            }
             return number.matcher(digits).matches()
                     ? NumberText.parse(CharMatcher.anyOf("0123456789eE+-" + decimal)
                             .retainFrom(digits)
@@ -51,6 +54,7 @@ public final class AmountColumn {
     private record Parts(boolean isNegative, String currency, String digits) {}
 
     private static final int CHARACTERS_MAX = 100;
+    private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
     private static final Pattern AROUND_DIGITS = Pattern.compile("(?s)(\\D*?)([.,]?\\d(?:.*\\d)?\\.?)(\\D*)");
     private static final Pattern CURRENCY = Pattern.compile("[A-Z]{0,3}\\p{Sc}|"
             + Currency.getAvailableCurrencies().stream()
@@ -92,9 +96,16 @@ public final class AmountColumn {
         }
     }
 
+    /** A cell of digits alone needs none of the patterns, which take longer than the rest of its row. */
+    private static boolean isPlain(String cell) {
+        return !cell.isEmpty() && cell.length() <= CHARACTERS_MAX && DIGIT.matchesAllOf(cell);
+    }
+
     private Optional<Parts> partsOf(TableRow row) {
         String cell = row.cell(column);
-        if (NO_AMOUNT.matcher(cell).matches()) {
+        if (isPlain(cell)) {
+            return Optional.of(new Parts(false, "", cell));
+        } else if (NO_AMOUNT.matcher(cell).matches()) {
             return Optional.empty();
         }
         Matcher parts = AROUND_DIGITS.matcher(cell);

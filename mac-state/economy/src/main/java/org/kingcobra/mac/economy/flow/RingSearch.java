@@ -83,12 +83,21 @@ final class RingSearch<P extends Comparable<P>> {
             }
             if (next == path[0]) {
                 best = new Ring<>(graph.named(Arrays.stream(path, 0, length)), share);
-            } else if (length < path.length && Arrays.stream(path, 0, length).noneMatch(member -> member == next)) {
+            } else if (length < path.length && !isOnPath(next, length)) {
                 path[length] = next;
                 best = extend(length + 1, nextWidth, Math.max(largest, turnovers[next]), nextBase, best);
             }
         }
         return best;
+    }
+
+    private boolean isOnPath(int party, int length) {
+        for (int i = 0; i < length; i++) {
+            if (path[i] == party) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The amount comes in and goes out, so it counts twice. */
