@@ -14,7 +14,7 @@
     <properties>
         <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-        <ratis.version>3.3.1</ratis.version>
+        <ratis.version>3.3.0</ratis.version>
         <jraft.version>1.4.1</jraft.version>
         <activemq.version>6.4.1</activemq.version>
     </properties>
